@@ -55,6 +55,7 @@ tests:
       - {series: 'flotilla_iceberg_delayed{job="flotilla",instance="b1",topic="t"}', values: 1+0x40}
       - {series: 'flotilla_iceberg_gap_age_seconds{job="flotilla",instance="b1",topic="t"}', values: 0+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
+      - {series: 'flotilla_remote_credential_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 7+0x40}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
@@ -99,6 +100,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTableDelayed",severity="warning",job="flotilla",topic="t"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTableGap",severity="warning",job="flotilla",topic="t"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCertificateExpires",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaStoreCredentialExpires",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSeriesDropped",severity="info",job="flotilla",instance="b1"}'}
 
   - name: none fires for a short restart, a burst of elections, old corruption or a broker without TLS and tiered storage
@@ -140,6 +142,7 @@ tests:
       - {series: 'flotilla_iceberg_delayed{job="flotilla",instance="b1",topic="t"}', values: 0+0x10 1 1 0+0x27}
       - {series: 'flotilla_iceberg_gap_age_seconds{job="flotilla",instance="b1",topic="t"}', values: 4000+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_remote_credential_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 0+0x40}
     promql_expr_test:
       - expr: max_over_time(ALERTS{alertstate="firing"}[30m])

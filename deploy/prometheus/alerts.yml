@@ -314,6 +314,13 @@ groups:
           summary: A TLS certificate expires within 14 days
           description: "Replace the certificate."
 
+      - alert: FlotillaStoreCredentialExpires
+        expr: (flotilla_remote_credential_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The object store's SAS expires within 14 days
+          description: "Give the brokers a new one, and restart them one at a time."
+
       - alert: FlotillaSeriesDropped
         expr: flotilla_metrics_dropped_series > 0
         for: 15m

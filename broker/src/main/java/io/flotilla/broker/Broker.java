@@ -57,6 +57,7 @@ import io.flotilla.broker.mirror.components.MirrorComponent;
 import io.flotilla.broker.mirror.components.MirrorLinkComponent;
 import io.flotilla.broker.mirror.components.MirrorVerifyComponent;
 import io.flotilla.broker.net.RealEnvironment;
+import io.flotilla.broker.objectstore.KnownStores;
 import io.flotilla.broker.objectstore.components.BackupStatusComponent;
 import io.flotilla.broker.objectstore.components.RestoreComponent;
 import io.flotilla.broker.objectstore.components.TierComponent;
@@ -204,7 +205,9 @@ public final class Broker {
         } catch (ObjectStoreException e) {
             throw new StartException(e.getMessage(), e);
         }
-        return start(config, real.environment(), metrics, Rules.ALL, optional, real::close);
+        Broker broker = start(config, real.environment(), metrics, Rules.ALL, optional, real::close);
+        new KnownStores(config, files).save();
+        return broker;
     }
 
     /** @param closeEnvironment called last when the broker stops, and when it cannot start */

@@ -24,6 +24,7 @@ import io.flotilla.log.remote.store.AzureProvider;
 import io.flotilla.log.remote.store.FileObjectStore;
 import io.flotilla.log.remote.store.OverlayStore;
 import io.flotilla.log.remote.store.S3Provider;
+import io.flotilla.log.remote.store.StartProbe;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.net.URI;
 import java.nio.file.Path;
@@ -76,18 +77,23 @@ public final class ObjectStores {
 
     private static ObjectStore open(Property<StoreUrl> property, StoreUrl url, BrokerConfig config, FileSystem files)
             throws ObjectStoreException {
+        StartProbe probe = new KnownStores(config, files).contains(url) ? StartProbe.KNOWN_STORE : StartProbe.NEW_STORE;
+        boolean isSource = property.equals(RESTORE_URL);
         try {
             if (url instanceof StoreUrl.Bucket bucket) {
-                return openBucket(bucket, config);
+                return openBucket(bucket, config, probe);
             } else if (url instanceof StoreUrl.Container container) {
                 URI publicCloud = URI.create("https://" + container.account() + ".blob.core.windows.net");
+                URI endpoint = Objects.requireNonNullElse(config.get(AZURE_ENDPOINT), publicCloud);
                 return provider(AzureProvider.class, "azure")
-                        .open(container, Objects.requireNonNullElse(config.get(AZURE_ENDPOINT), publicCloud));
+                        .open(new AzureProvider.Settings(container, endpoint, isSource), probe);
             }
             Path directory = ((StoreUrl.Directory) url).path();
-            return property.equals(RESTORE_URL)
-                    ? FileObjectStore.openForReading(files, directory)
-                    : FileObjectStore.open(files, directory, new SystemRandom()::newUuid, new SystemClock()::millis);
+            FileObjectStore store = isSource
+                    ? FileObjectStore.forReading(files, directory)
+                    : new FileObjectStore(files, directory, new SystemRandom()::newUuid, new SystemClock()::millis);
+            probe.run(url, store, isSource ? store::probeReads : store::probe);
+            return store;
         } catch (ObjectStoreException e) {
             throw new ObjectStoreException(e.kind(), property.name() + "=" + url + ": " + e.getMessage(), e);
         }
@@ -100,7 +106,8 @@ public final class ObjectStores {
                         () -> new ObjectStoreException(Kind.REFUSED, "Module " + module + " is not on the class path"));
     }
 
-    private static ObjectStore openBucket(StoreUrl.Bucket bucket, BrokerConfig config) throws ObjectStoreException {
+    private static ObjectStore openBucket(StoreUrl.Bucket bucket, BrokerConfig config, StartProbe probe)
+            throws ObjectStoreException {
         if (config.get(KMS_KEY) != null && config.get(ENCRYPTION) != S3Provider.Encryption.SSE_KMS) {
             throw new ObjectStoreException(
                     Kind.REFUSED,
@@ -109,13 +116,15 @@ public final class ObjectStores {
         URI endpoint = config.get(ENDPOINT);
         boolean pathStyle = Objects.requireNonNullElse(config.get(PATH_STYLE), endpoint != null);
         return provider(S3Provider.class, "s3")
-                .open(new S3Provider.Settings(
-                        bucket,
-                        endpoint,
-                        config.get(REGION),
-                        pathStyle,
-                        RemoteStorageProperties.usesChecksums(config.get(CHECKSUMS), endpoint),
-                        config.get(ENCRYPTION),
-                        config.get(KMS_KEY)));
+                .open(
+                        new S3Provider.Settings(
+                                bucket,
+                                endpoint,
+                                config.get(REGION),
+                                pathStyle,
+                                RemoteStorageProperties.usesChecksums(config.get(CHECKSUMS), endpoint),
+                                config.get(ENCRYPTION),
+                                config.get(KMS_KEY)),
+                        probe);
     }
 }

@@ -3,6 +3,7 @@ package io.flotilla.azure;
 import com.azure.core.exception.HttpResponseException;
 import com.azure.core.http.HttpHeaderName;
 import com.microsoft.aad.msal4j.MsalServiceException;
+import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.store.StoreUrl;
@@ -28,7 +29,7 @@ record AzureErrors(
         StoreUrl.Container container,
         URI endpoint,
         String credential,
-        @Nullable String expiry) {
+        @Nullable CredentialExpiry expiry) {
     private static final HttpHeaderName ERROR_CODE = HttpHeaderName.fromString("x-ms-error-code");
 
     /** Codes after which a retry may help, whatever their HTTP status. */
@@ -51,13 +52,11 @@ record AzureErrors(
             return new ObjectStoreException(known.kind(), failed + known.getMessage());
         } else if (failure instanceof HttpResponseException answer && answer.getResponse() != null) {
             int status = answer.getResponse().getStatusCode();
-            if (status == FORBIDDEN
-                    && expiry != null
-                    && expiry.compareTo(Instant.now().toString()) < 0) {
-                // As with S3's ExpiredToken, brokers still start. Else unattended restarts would take down the cluster.
+            if (status == FORBIDDEN && expiry != null && expiry.time().isBefore(Instant.now())) {
+                // As with S3's ExpiredToken, even a broker with a new disk starts.
                 return new ObjectStoreException(
                         Kind.UNAVAILABLE,
-                        failed + credential + " expired at " + expiry + "; replace it and restart the brokers");
+                        failed + credential + " expired at " + expiry.time() + "; replace it and restart the brokers");
             }
             String header = answer.getResponse().getHeaderValue(ERROR_CODE);
             String code = header == null ? "no error code" : oneLine(header);

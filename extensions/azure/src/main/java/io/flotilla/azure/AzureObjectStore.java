@@ -13,6 +13,7 @@ import com.azure.storage.blob.models.DeleteSnapshotsOptionType;
 import com.azure.storage.blob.models.DownloadRetryOptions;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
+import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,11 @@ final class AzureObjectStore implements ObjectStore {
         if (await(attempts("describe the account", 0, isHierarchical))) {
             throw new ObjectStoreException(Kind.REFUSED, "The account is unsuitable: " + NEEDS_FLAT_NAMESPACE);
         }
+    }
+
+    @Override
+    public Optional<CredentialExpiry> credentialExpiry() {
+        return Optional.ofNullable(errors.expiry());
     }
 
     @Override

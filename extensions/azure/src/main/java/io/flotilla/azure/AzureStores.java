@@ -41,7 +41,9 @@ public final class AzureStores implements AzureProvider {
     }
 
     @Override
-    public ObjectStore open(StoreUrl.Container container, URI endpoint) throws ObjectStoreException {
+    public ObjectStore open(Settings settings, StartProbe probe) throws ObjectStoreException {
+        StoreUrl.Container container = settings.container();
+        URI endpoint = settings.endpoint();
         BlobContainerClientBuilder builder = new BlobContainerClientBuilder()
                 .endpoint(endpoint.toString())
                 .containerName(container.name())
@@ -50,12 +52,12 @@ public final class AzureStores implements AzureProvider {
                 .retryOptions(NO_RETRIES)
                 // The transport's timeout would include an upload of any size, so each attempt has its own.
                 .httpClient(transport(Duration.ZERO));
-        Credentials credentials = new Credentials(environment);
+        Credentials credentials = new Credentials(environment, settings.isRestoreSource());
         String credential = credentials.addTo(builder, container.account(), endpoint);
         AzureErrors errors = new AzureErrors(container, endpoint, credential, credentials.sasExpiry());
         AzureObjectStore store =
                 new AzureObjectStore(builder.buildAsyncClient(), container.prefix(), errors, attemptTimeout);
-        StartProbe.run(container, store, store::probe, StartProbe.TIMEOUT);
+        probe.run(container, store, store::probe);
         return store;
     }
 

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Content;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.ObjectStore.Page;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
+import io.flotilla.log.remote.store.AzureProvider;
+import io.flotilla.log.remote.store.StartProbe;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,10 +24,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -55,6 +60,8 @@ class AzureObjectStoreTest {
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private ObjectStore store;
+    private StartProbe probe = StartProbe.NEW_STORE;
+    private boolean isRestoreSource;
 
     @BeforeEach
     void start() throws IOException {
@@ -73,7 +80,10 @@ class AzureObjectStoreTest {
         answerWith(toProbe);
         URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/account");
         store = new AzureStores(environment, timeout)
-                .open(new StoreUrl.Container("account", "logs", "root/"), endpoint);
+                .open(
+                        new AzureProvider.Settings(
+                                new StoreUrl.Container("account", "logs", "root/"), endpoint, isRestoreSource),
+                        probe);
         script.clear();
         requests.clear();
     }
@@ -213,7 +223,7 @@ class AzureObjectStoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2020-01-31T08%3A00%3A00Z, 2020-01-31T08:00:00Z", "2020-01-31, 2020-01-31"})
+    @CsvSource({"2020-01-31T08%3A00%3A00Z, 2020-01-31T08:00:00Z", "2020-01-31, 2020-01-31T00:00:00Z"})
     void anExpiredSasOpensTheStoreButAWrongOneDoesNot(String expiry, String shown) throws IOException {
         Answer rejected = error(403, "AuthenticationFailed");
         open(sasUntil(expiry), PATIENT, rejected, rejected, rejected);
@@ -224,7 +234,52 @@ class AzureObjectStoreTest {
     }
 
     private static Map<String, String> sasUntil(String expiry) {
-        return Map.of("AZURE_STORAGE_SAS_TOKEN", "ske=2019-01-01&se=" + expiry + "&sig=" + SECRET);
+        return Map.of("AZURE_STORAGE_SAS_TOKEN", "ske=3000-01-01&se=" + expiry + "&sig=" + SECRET);
+    }
+
+    @Test
+    void aKnownStoreOpensWhateverItAnswers() throws IOException {
+        probe = StartProbe.KNOWN_STORE;
+        open(SAS, PATIENT, error(403, "AuthenticationFailed"));
+
+        answerWith(page("", "a"));
+        assertThat(store.list("", "").objects()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "se=2999-01-31, 2999-01-31T00:00:00Z",
+        "?se=2999-01-31T08:00Z, 2999-01-31T08:00:00Z",
+        "se=2999-01-31T08%3a00%3a00.1234567%2B01%3a00, 2999-01-31T07:00:00.1234567Z",
+        "se=2999-01-31&ske=2998-01-08T08%3A00%3A00Z, 2998-01-08T08:00:00Z",
+        "si=policy&ses=2999-01-31,",
+        "se=tomorrow,"
+    })
+    void aSasEndsWithItsSignatureOrItsDelegationKey(String query, Instant end) throws IOException {
+        open(Map.of("AZURE_STORAGE_SAS_TOKEN", query + "&sig=" + SECRET), PATIENT, page(""), OK);
+
+        assertThat(store.credentialExpiry().map(CredentialExpiry::time)).isEqualTo(Optional.ofNullable(end));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AZURE_STORAGE_SAS_TOKEN, sig=own, false, sig=own",
+        "AZURE_STORAGE_SAS_TOKEN, sig=own, true, sig=source",
+        "AZURE_STORAGE_KEY, a2V5a2V5, true, sig=source"
+    })
+    void onlyTheSourceOfARestoreGetsItsSas(String variable, String value, boolean source, String sent)
+            throws IOException {
+        isRestoreSource = source;
+        open(Map.of(variable, value, "AZURE_STORAGE_RESTORE_SAS_TOKEN", "sig=source"), PATIENT, page(""), OK);
+
+        answerWith(page(""));
+        store.list("", "");
+        assertThat(requests)
+                .singleElement()
+                .extracting(Request::line)
+                .asString()
+                .containsOnlyOnce("sig=")
+                .contains(sent);
     }
 
     @Test

@@ -31,7 +31,6 @@ public final class S3Stores implements S3Provider {
     private static final int MAX_CONNECTIONS = 10_000;
 
     private final long partBytes;
-    private final Duration startTimeout;
 
     public S3Stores() {
         this(DEFAULT_PART_BYTES);
@@ -39,20 +38,14 @@ public final class S3Stores implements S3Provider {
 
     /** @param partBytes a larger object is uploaded in parts */
     public S3Stores(long partBytes) {
-        this(partBytes, StartProbe.TIMEOUT);
-    }
-
-    /** @param startTimeout how long {@link #open} waits for the store and the credential service */
-    S3Stores(long partBytes, Duration startTimeout) {
         this.partBytes = partBytes;
-        this.startTimeout = startTimeout;
     }
 
     @Override
-    public ObjectStore open(Settings settings) throws ObjectStoreException {
+    public ObjectStore open(Settings settings, StartProbe probe) throws ObjectStoreException {
         LazyClient client = new LazyClient(builder(settings), region(settings), Credentials.find());
         S3ObjectStore store = new S3ObjectStore(client, settings, partBytes);
-        StartProbe.run(settings.bucket(), store, store::probe, startTimeout);
+        probe.run(settings.bucket(), store, store::probe);
         return store;
     }
 

@@ -13,6 +13,7 @@ import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.store.S3Provider;
 import io.flotilla.log.remote.store.S3Provider.Encryption;
+import io.flotilla.log.remote.store.StartProbe;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -82,8 +83,16 @@ class S3ObjectStoreTest {
         answerWith(toProbe);
         URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
         store = new S3Stores(PART_BYTES)
-                .open(new S3Provider.Settings(
-                        new StoreUrl.Bucket("bucket", "root/"), endpoint, null, true, checksums, encryption, kmsKey));
+                .open(
+                        new S3Provider.Settings(
+                                new StoreUrl.Bucket("bucket", "root/"),
+                                endpoint,
+                                null,
+                                true,
+                                checksums,
+                                encryption,
+                                kmsKey),
+                        StartProbe.NEW_STORE);
         requests.clear();
     }
 

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.store.S3Provider;
+import io.flotilla.log.remote.store.StartProbe;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -97,15 +98,17 @@ class S3StoresTest {
     }
 
     private ObjectStore open(Duration timeout) throws ObjectStoreException {
-        return new S3Stores(1, timeout)
-                .open(new S3Provider.Settings(
-                        new StoreUrl.Bucket("bucket", ""),
-                        URI.create(address),
-                        null,
-                        true,
-                        true,
-                        S3Provider.Encryption.BUCKET_DEFAULT,
-                        null));
+        return new S3Stores(1)
+                .open(
+                        new S3Provider.Settings(
+                                new StoreUrl.Bucket("bucket", ""),
+                                URI.create(address),
+                                null,
+                                true,
+                                true,
+                                S3Provider.Encryption.BUCKET_DEFAULT,
+                                null),
+                        new StartProbe(false, timeout));
     }
 
     private Path token() throws IOException {

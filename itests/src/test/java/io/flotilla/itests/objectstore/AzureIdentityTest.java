@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Azurite;
 import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.Distribution;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
@@ -89,12 +90,13 @@ final class AzureIdentityTest {
                 + encoder.encodeToString(claims.getBytes(UTF_8)) + ".c2lnbmF0dXJl";
     }
 
-    private void startBroker(boolean hasWorkloadIdentity) throws Exception {
+    private void startBroker(boolean hasWorkloadIdentity, String... more) throws Exception {
         String address = "https://127.0.0.1:" + tokens.getAddress().getPort();
         List<String> variables = new ArrayList<>(List.of(
                 "AZURE_AUTHORITY_HOST=" + address,
                 "AZURE_POD_IDENTITY_AUTHORITY_HOST=" + address,
                 "AZURE_CLIENT_ID=brokers"));
+        variables.addAll(List.of(more));
         if (hasWorkloadIdentity) {
             Path file = Files.writeString(directory.resolve("token"), ASSERTION);
             variables.addAll(List.of("AZURE_TENANT_ID=tenant", "AZURE_FEDERATED_TOKEN_FILE=" + file.toAbsolutePath()));
@@ -134,6 +136,53 @@ final class AzureIdentityTest {
 
         assertThat(cluster.awaitExit(1)).isPositive();
         assertThat(cluster.log(1)).contains("No federated credential matches").doesNotContain("eyJ");
+    }
+
+    @Test
+    void aServicePrincipalLogsInWithItsSecretAndRestartsAfterThatHasExpired() throws Exception {
+        startBroker(false, "AZURE_TENANT_ID=tenant", "AZURE_CLIENT_SECRET=hunter2");
+        cluster.awaitReady();
+        assertUploads();
+        assertThat(requests).allSatisfy(request -> assertThat(request)
+                .contains("/tenant/oauth2/v2.0/token", "client_id=brokers", "client_secret=hunter2"));
+
+        cluster.close();
+        status = 401;
+        startBroker(false, "AZURE_TENANT_ID=tenant", "AZURE_CLIENT_SECRET=hunter2");
+        cluster.awaitReady();
+        assertThat(cluster.log(1))
+                .contains("has used it before", "no token for the service principal")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void aServicePrincipalLogsInWithItsCertificate() throws Exception {
+        String pfx = directory.resolve("principal.pfx").toAbsolutePath().toString();
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        Command.of(
+                        keytool,
+                        "-genkeypair",
+                        "-keyalg",
+                        "RSA",
+                        "-dname",
+                        "CN=brokers",
+                        "-keystore",
+                        pfx,
+                        "-storepass",
+                        "hunter2")
+                .run()
+                .orFail();
+        startBroker(
+                false,
+                "AZURE_TENANT_ID=tenant",
+                "AZURE_CLIENT_CERTIFICATE_PATH=" + pfx,
+                "AZURE_CLIENT_CERTIFICATE_PASSWORD=hunter2");
+        cluster.awaitReady();
+
+        assertUploads();
+        assertThat(requests)
+                .allSatisfy(request -> assertThat(request).contains("client_id=brokers", "client_assertion="));
     }
 
     @Test

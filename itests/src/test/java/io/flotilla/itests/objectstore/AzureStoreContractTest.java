@@ -9,6 +9,8 @@ import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Content;
 import io.flotilla.log.remote.ObjectStore.Page;
+import io.flotilla.log.remote.store.AzureProvider;
+import io.flotilla.log.remote.store.StartProbe;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +52,10 @@ final class AzureStoreContractTest extends ObjectStoreContract {
     private static ObjectStore open(String container, String prefix, Map<String, String> environment)
             throws IOException {
         return new AzureStores(environment)
-                .open(new StoreUrl.Container(Azurite.ACCOUNT, container, prefix), server.endpoint());
+                .open(
+                        new AzureProvider.Settings(
+                                new StoreUrl.Container(Azurite.ACCOUNT, container, prefix), server.endpoint(), false),
+                        StartProbe.NEW_STORE);
     }
 
     @Test
@@ -60,7 +65,12 @@ final class AzureStoreContractTest extends ObjectStoreContract {
         // Azurite slows down as it fills, so the other tests keep their own server.
         try (Azurite own = Azurite.start(TestDirectory.empty("azure-many"));
                 ObjectStore store = new AzureStores(KEY)
-                        .open(new StoreUrl.Container(Azurite.ACCOUNT, Azurite.CONTAINER, ""), own.endpoint())) {
+                        .open(
+                                new AzureProvider.Settings(
+                                        new StoreUrl.Container(Azurite.ACCOUNT, Azurite.CONTAINER, ""),
+                                        own.endpoint(),
+                                        false),
+                                StartProbe.NEW_STORE)) {
             for (String key : keys) {
                 store.put(key, Content.of(new byte[0]));
             }

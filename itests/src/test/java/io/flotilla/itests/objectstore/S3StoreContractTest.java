@@ -7,6 +7,7 @@ import io.flotilla.itests.harness.SeaweedFs;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.store.S3Provider;
+import io.flotilla.log.remote.store.StartProbe;
 import io.flotilla.log.remote.store.StoreUrl;
 import io.flotilla.s3.S3Stores;
 import java.io.IOException;
@@ -47,8 +48,16 @@ final class S3StoreContractTest extends ObjectStoreContract {
         System.setProperty("aws.accessKeyId", accessKey);
         System.setProperty("aws.secretAccessKey", secretKey);
         return new S3Stores(SMALLEST_PART_BYTES)
-                .open(new S3Provider.Settings(
-                        bucket, server.endpoint(), null, true, checksums, S3Provider.Encryption.BUCKET_DEFAULT, null));
+                .open(
+                        new S3Provider.Settings(
+                                bucket,
+                                server.endpoint(),
+                                null,
+                                true,
+                                checksums,
+                                S3Provider.Encryption.BUCKET_DEFAULT,
+                                null),
+                        StartProbe.NEW_STORE);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.flotilla.itests.harness.SeaweedFs;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.store.S3Provider;
+import io.flotilla.log.remote.store.StartProbe;
 import io.flotilla.log.remote.store.StoreUrl;
 import io.flotilla.s3.S3Stores;
 import java.io.IOException;
@@ -62,14 +63,16 @@ final class S3UndoTest {
         System.setProperty("aws.accessKeyId", SeaweedFs.ACCESS_KEY);
         System.setProperty("aws.secretAccessKey", SeaweedFs.SECRET_KEY);
         return new S3Stores()
-                .open(new S3Provider.Settings(
-                        new StoreUrl.Bucket(SeaweedFs.BUCKET, "undo/"),
-                        server.endpoint(),
-                        null,
-                        true,
-                        true,
-                        S3Provider.Encryption.BUCKET_DEFAULT,
-                        null));
+                .open(
+                        new S3Provider.Settings(
+                                new StoreUrl.Bucket(SeaweedFs.BUCKET, "undo/"),
+                                server.endpoint(),
+                                null,
+                                true,
+                                true,
+                                S3Provider.Encryption.BUCKET_DEFAULT,
+                                null),
+                        StartProbe.NEW_STORE);
     }
 
     private List<String> undoMistakes(String topic, boolean tiered) throws Exception {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The port to an object store such as S3. Keys are relative to the configured bucket and prefix, with {@code /} between their parts.
@@ -37,6 +38,11 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Deletes up to {@link #MAX_KEYS} objects. A missing object is no error. A failed call may have deleted some of them. */
     void delete(List<String> keys) throws ObjectStoreException;
+
+    /** When the credential ends, if the store knows that and cannot renew it. Does not block. */
+    default Optional<CredentialExpiry> credentialExpiry() {
+        return Optional.empty();
+    }
 
     @Override
     default void close() {}

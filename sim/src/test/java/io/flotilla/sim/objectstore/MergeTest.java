@@ -10,6 +10,8 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.ObjectMerger;
+import io.flotilla.log.remote.format.ObjectReader;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.workloads.TierWorkload;
@@ -17,6 +19,8 @@ import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeBackupRequest;
+import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
@@ -49,6 +53,7 @@ class MergeTest {
 
     private final List<String> written = new ArrayList<>();
     private final Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
+    private int sweepMs = SWEEP_MS;
     private CalmCluster cluster;
     private SimObjectStore store;
     private Origin origin;
@@ -171,6 +176,52 @@ class MergeTest {
         assertThat(saved().objects()).isEqualTo(leader().log().manifest().objects());
     }
 
+    /** As in a rehearsal, where production merges and deletes the objects. Without the merged object, the same read finds a loss. */
+    @ParameterizedTest(name = "merged={0}")
+    @ValueSource(booleans = {true, false})
+    void aReadThatMissesAnObjectStartsTheSearchBeforeAnyLossIsReported(boolean merged) {
+        sweepMs = 1_000 * SWEEP_MS;
+        properties.put("remote.storage.merge.objects", "1");
+        begin(TIERED, 8);
+        configure(Map.of("segment.ms", "1", "local.retention.bytes", "1"));
+        write(5);
+        cluster.runUntil(() -> leader().log().localStartOffset() == 4);
+        List<RemoteObject> replaced = saved().objects().subList(1, 4);
+        if (merged) {
+            mergeElsewhere(replaced);
+        }
+        store.expire(key -> replaced.stream().anyMatch(object -> object.key().equals(key)));
+
+        Replica leader = leader();
+        leader.loop().execute(() -> {
+            var unused = leader.reads().read(1, 1, true);
+        });
+        cluster.run(5_000);
+
+        var status = cluster.await(cluster.call(
+                1, DescribeBackupRequest.builder().build(), 0, DescribeBackupResponse.class, answer -> answer));
+        if (merged) {
+            assertThat(status.alerts()).isEmpty();
+            assertThat(read(saved())).isEqualTo(written);
+        } else {
+            assertThat(status.alerts())
+                    .extracting(DescribeBackupResponse.Alert::kind)
+                    .contains("TIERED_RECORDS_LOST", "STORE_LOST_OBJECTS");
+        }
+    }
+
+    private void mergeElsewhere(List<RemoteObject> run) {
+        ObjectMerger merger = new ObjectMerger(run.get(0).baseOffset(), 1 << 10, 1 << 20);
+        store.inspect(objects -> {
+            for (RemoteObject object : run) {
+                merger.add(new ObjectReader(objects).whole(origin, object.name(), object.size()), object.endOffset());
+            }
+            ObjectMerger.Merged merged = merger.finish(origin, run.get(0).term(), 7, 0);
+            objects.put(merged.object().key(), merged.content());
+            return merged;
+        });
+    }
+
     @Test
     void aDownloadFindsDeletedObjectsInTheMergedOne() {
         begin(COPIED, 8);
@@ -251,7 +302,7 @@ class MergeTest {
     private void begin(String setting, int formatVersion) {
         properties.put("remote.storage.upload.interval.ms", "50");
         properties.put("remote.storage.backup.interval.ms", "50");
-        properties.put("remote.storage.sweep.interval.ms", String.valueOf(SWEEP_MS));
+        properties.put("remote.storage.sweep.interval.ms", String.valueOf(sweepMs));
         properties.put("remote.storage.object.bytes", "1000000");
         properties.putIfAbsent("remote.storage.merge.objects", "4");
         properties.put("feature.auto.upgrade.enable", "false");

@@ -33,7 +33,7 @@ public final class RemoteStorageProperties {
                     "remote.storage.restore.url", ValueType.STRING, StoreUrl.FORMS, StoreUrl::parse)
             .emptyIsUnset()
             .doc("Another cluster's store to restore from, as in a rehearsal. Brokers only read it, with the same"
-                    + " settings and credentials. Keep it while restored tiered topics have records there.");
+                    + " settings. Keep it while restored tiered topics have records there.");
 
     public static final Property<URI> ENDPOINT = SECTION.parsed(
                     "remote.storage.s3.endpoint",

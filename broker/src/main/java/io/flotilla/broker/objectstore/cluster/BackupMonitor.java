@@ -19,6 +19,8 @@ public final class BackupMonitor {
     private final TieredPartitions partitions;
     private final StateBackups state;
     private final PeriodicTask spotChecks;
+    private final CredentialWatch credential;
+    private final PeriodicTask credentialLog;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
 
     public BackupMonitor(EventLoop loop, TierServices services, TieredPartitions partitions, StateBackups state) {
@@ -27,14 +29,19 @@ public final class BackupMonitor {
         this.partitions = partitions;
         this.state = state;
         this.spotChecks = PeriodicTask.everyAsync(loop, services.settings().spotCheckMs(), this::spotCheck);
+        this.credential = new CredentialWatch(
+                services.store()::credentialExpiry, services.environment().clock()::millis);
+        this.credentialLog = PeriodicTask.every(loop, CredentialWatch.LOG_INTERVAL_MS, credential::log);
     }
 
     public void start() {
         spotChecks.start();
+        credentialLog.start(0);
     }
 
     public void stop() {
         spotChecks.stop();
+        credentialLog.stop();
     }
 
     /** Starts a spot check unless one is running. Completes on any thread within a second, and never fails. */
@@ -50,6 +57,7 @@ public final class BackupMonitor {
     public List<BackupAlert> alerts() {
         List<BackupAlert> alerts = new ArrayList<>(partitions.alerts());
         alerts.addAll(state.alerts());
+        credential.alert().ifPresent(alerts::add);
         services.losses()
                 .describe(services.elapsedMs())
                 .ifPresent(losses -> alerts.add(new BackupAlert(BackupAlert.Kind.STORE_LOST_OBJECTS, "", losses)));

@@ -16,7 +16,9 @@ import io.flotilla.broker.objectstore.write.BackupAlert;
 import io.flotilla.broker.objectstore.write.TierServices;
 import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.log.remote.ObjectStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,11 @@ public final class BackupStatusComponent implements Component {
         parts.metrics()
                 .gauge("flotilla_backup_lost_partitions", "Partitions led here whose saved objects are missing")
                 .follow(this::lostPartitions);
+        parts.metrics()
+                .gauge(
+                        "flotilla_remote_credential_expiry_timestamp_seconds",
+                        "When the object store's SAS expires; 0 if unknown")
+                .follow(this::credentialExpirySeconds);
     }
 
     @Override
@@ -80,6 +87,13 @@ public final class BackupStatusComponent implements Component {
     private long lagSeconds() {
         TieredPartitions partitions = tier.partitions();
         return state == null || partitions == null ? 0 : Math.max(state.behindMs(), partitions.backupLagMs()) / 1_000;
+    }
+
+    private long credentialExpirySeconds() {
+        return Optional.ofNullable(parts.environment().objectStore())
+                .flatMap(ObjectStore::credentialExpiry)
+                .map(expiry -> expiry.time().getEpochSecond())
+                .orElse(0L);
     }
 
     private long lostPartitions() {

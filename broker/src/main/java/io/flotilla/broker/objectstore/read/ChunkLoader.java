@@ -29,14 +29,14 @@ final class ChunkLoader {
     }
 
     CompletableFuture<Void> loadIndex(RemoteObject object) {
-        return downloads.start(object.origin(), object, store -> store.call(() -> indexes.get(object)));
+        return downloads.start(object, object, store -> store.call(() -> indexes.get(object)));
     }
 
     /** @param readAhead see {@link ChunkBuffer.Entry} */
     CompletableFuture<Void> load(Chunk chunk, int readAhead) {
         // Another download of it may have ended after the reader looked.
         return downloads.start(
-                chunk.object().origin(),
+                chunk.object(),
                 chunk,
                 store -> buffer.get(chunk) == null
                         ? download(store, chunk, readAhead)

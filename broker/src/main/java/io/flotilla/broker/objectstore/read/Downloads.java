@@ -6,6 +6,7 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
 import java.util.Map;
@@ -85,10 +86,11 @@ final class Downloads {
     /**
      * Starts a download unless one with an equal key is pending.
      *
+     * @param object the first that the work reads
      * @param work runs on the loop, and completes there
      * @return completes on the loop; has already failed if the last attempt has just done so
      */
-    CompletableFuture<Void> start(Origin partition, Object key, Function<Caller, CompletableFuture<?>> work) {
+    CompletableFuture<Void> start(RemoteObject object, Object key, Function<Caller, CompletableFuture<?>> work) {
         if (pending.size() >= MAX_PENDING && !pending.containsKey(key)) {
             return CompletableFuture.failedFuture(unavailable(MAX_PENDING + " downloads are pending"));
         }
@@ -97,12 +99,16 @@ final class Downloads {
         if (earlier != null) {
             return earlier;
         }
-        loop.dispatch(() -> run(partition, key, work, done));
+        loop.dispatch(() -> run(object, key, work, done));
         return done;
     }
 
     private void run(
-            Origin partition, Object key, Function<Caller, CompletableFuture<?>> work, CompletableFuture<Void> done) {
+            RemoteObject object,
+            Object key,
+            Function<Caller, CompletableFuture<?>> work,
+            CompletableFuture<Void> done) {
+        Origin partition = object.origin();
         CompletableFuture<Void> turn = connections.take(partition);
         EventLoop.Timer timeout = loop.schedule(
                 () -> {
@@ -121,7 +127,11 @@ final class Downloads {
                         done.complete(null);
                     } else {
                         loop.schedule(() -> pending.remove(key), RETRY_MS);
-                        fail(done, Futures.cause(failure));
+                        Throwable cause = Futures.cause(failure);
+                        if (cause instanceof ObjectStoreException known && known.kind() == Kind.NOT_FOUND) {
+                            health.missed().add(object);
+                        }
+                        fail(done, cause);
                     }
                 });
     }

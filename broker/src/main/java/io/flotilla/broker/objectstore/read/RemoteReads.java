@@ -161,8 +161,7 @@ public final class RemoteReads {
     private CompletableFuture<RecordPosition> search(RemoteRange range, Downloads.Call<RecordPosition> call) {
         CompletableFuture<RecordPosition> found = new CompletableFuture<>();
         return downloads
-                .start(range.objects().get(0).origin(), found, store -> store.call(call)
-                        .thenAccept(found::complete))
+                .start(range.objects().get(0), found, store -> store.call(call).thenAccept(found::complete))
                 .thenCompose(done -> found);
     }
 }

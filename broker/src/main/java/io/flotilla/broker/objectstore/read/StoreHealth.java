@@ -15,6 +15,7 @@ public final class StoreHealth {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Clock clock;
+    private final MissedObjects missed;
     private volatile @Nullable String problem;
 
     /** Whether the last line says that the store is down. */
@@ -24,12 +25,17 @@ public final class StoreHealth {
 
     public StoreHealth(Clock clock) {
         this.clock = clock;
+        this.missed = new MissedObjects(clock);
         this.loggedNanos = clock.nanoTime() - PAUSE_NANOS;
     }
 
     /** Why the last call to the store failed, or null if a call has succeeded since. */
     public @Nullable String problem() {
         return problem;
+    }
+
+    public MissedObjects missed() {
+        return missed;
     }
 
     public void failed(String reason) {

@@ -16,6 +16,7 @@ public record BackupAlert(Kind kind, String partition, String message, long supe
         BACKUP_FAILING,
         BACKUP_BEHIND,
         BACKUP_STOPPED,
+        STORE_CREDENTIAL_EXPIRING,
         STORE_LOST_OBJECTS,
         HISTORY_SUPERSEDED,
         TOPIC_ONLY_IN_STORE

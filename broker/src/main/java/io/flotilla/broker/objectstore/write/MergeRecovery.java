@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Recovers missing tiered objects that another history has merged and then deleted. That happens to a cluster that was restored from older
  * volumes, and to one that reads the objects of a cluster that still runs. The leader copies their batches out of the merged object.
- * It fills the placeholder of a forced recovery in the same way.
+ * It fills the placeholder of a forced recovery in the same way. Only an object that this search does not find counts as lost.
  */
 final class MergeRecovery implements Job {
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.MergeRecovery");
@@ -34,6 +34,7 @@ final class MergeRecovery implements Job {
 
     private final Leadership leader;
     private final TieredRepair repair;
+    private final PartitionAudit audit;
     private final MergedTiers tiers;
     private final TierServices services;
     private final RandomGenerator nonces;
@@ -41,11 +42,13 @@ final class MergeRecovery implements Job {
     /** What the last search found, and has yet to be read. */
     private final Deque<Cover> covers = new ArrayDeque<>();
 
-    /** {@link TieredRepair#lossCount} at the last search. */
-    private long searchedLosses;
+    /** The objects for which the last search ran. Empty once its covers have been read. */
+    private List<RemoteObject> searched = List.of();
 
-    MergeRecovery(Leadership leader, TieredRepair repair, MergedTiers tiers, TierServices services) {
+    MergeRecovery(
+            Leadership leader, TieredRepair repair, PartitionAudit audit, MergedTiers tiers, TierServices services) {
         this.leader = leader;
+        this.audit = audit;
         this.repair = repair;
         this.tiers = tiers;
         this.services = services;
@@ -59,24 +62,28 @@ final class MergeRecovery implements Job {
 
     @Override
     public boolean isDue() {
-        return (!covers.isEmpty() || searchedLosses != repair.lossCount())
-                && services.allows(FormatGate.MERGED_OBJECTS);
+        return !covers.isEmpty() || repair.hasUnsearched();
     }
 
     @Override
     public CompletableFuture<?> run() {
-        return covers.isEmpty() ? search() : recover(covers.element());
+        return (covers.isEmpty() ? search() : recover(covers.element())).thenRun(() -> {
+            if (covers.isEmpty()) {
+                audit.report(repair.giveUp(searched));
+                searched = List.of();
+            }
+        });
     }
 
     private CompletableFuture<?> search() {
-        long losses = repair.lossCount();
+        searched = repair.unsearched();
+        if (!services.allows(FormatGate.MERGED_OBJECTS)) {
+            return CompletableFuture.completedFuture(null);
+        }
         List<RemoteObject> gone = repair.goneBetween(0, Long.MAX_VALUE);
         return services.store()
                 .run(leader.replica().loop(), store -> findCovers(store, gone))
-                .thenAccept(found -> {
-                    covers.addAll(found);
-                    searchedLosses = losses;
-                });
+                .thenAccept(covers::addAll);
     }
 
     /** Blocks. */

@@ -98,12 +98,19 @@ final class PartitionAudit implements Job {
     CompletableFuture<Void> checkObjects(List<RemoteObject> page) {
         return page.isEmpty()
                 ? completedFuture(null)
-                : findMissing(page).thenAccept(missing -> {
-                    List<RemoteObject> fresh = subject.checked(page, missing);
-                    if (!fresh.isEmpty()) {
-                        schedule.lost(leader.replica().name(), fresh.size(), subject.key(fresh.get(0)));
-                    }
-                });
+                : findMissing(page).thenAccept(missing -> report(subject.checked(page, missing)));
+    }
+
+    /** Reports newly found losses, if there are any. */
+    void report(List<RemoteObject> lost) {
+        if (!lost.isEmpty()) {
+            schedule.lost(leader.replica().name(), lost.size(), subject.key(lost.get(0)));
+        }
+    }
+
+    /** Makes an audit due, because a read has missed an object. */
+    void request() {
+        schedule.request();
     }
 
     private CompletableFuture<Void> checkList(String folder) {

@@ -1,11 +1,14 @@
 package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.objectstore.read.MissedObjects;
 import io.flotilla.broker.objectstore.read.StoreHealth;
+import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,15 @@ public final class StoreCalls {
     /** Why the last call to the store failed, or null if it succeeded. */
     public @Nullable String problem() {
         return health.problem();
+    }
+
+    public MissedObjects missed() {
+        return health.missed();
+    }
+
+    /** Does not block. */
+    public Optional<CredentialExpiry> credentialExpiry() {
+        return store.credentialExpiry();
     }
 
     /** Runs a call; the result completes on the loop. */

@@ -69,6 +69,7 @@ final class TieredPartition {
     private final Takeover takeover;
     private final SupersededHistories superseded;
     private final TieredRepair repair;
+    private final PartitionAudit tieredAudit;
     private final List<PartitionAudit> audits;
     private final BackupLag backupLag = new BackupLag();
     private final StableOffsets stable = new StableOffsets();
@@ -109,7 +110,7 @@ final class TieredPartition {
         this.takeover = new Takeover(leader, copy, services, this::usesStore);
         this.superseded = new SupersededHistories(leader, takeover, undo, copy, services);
         this.repair = new TieredRepair(leader, uploads, manifestBackup, services);
-        PartitionAudit tieredAudit = new PartitionAudit(leader, repair, services);
+        this.tieredAudit = new PartitionAudit(leader, repair, services);
         this.audits = List.of(tieredAudit, new PartitionAudit(leader, new AuditedCopy(leader, copy), services));
         this.inheritedOffset = leader.replica().highWatermark();
         backupLag.inherit(inheritedOffset, services.elapsedMs() - outageMs);
@@ -126,7 +127,7 @@ final class TieredPartition {
         add(undo);
         add(superseded);
         MergedTiers tiers = new MergedTiers(leader, repair, manifestBackup.replaced());
-        add(new MergeRecovery(leader, repair, tiers, services));
+        add(new MergeRecovery(leader, repair, tieredAudit, tiers, services));
         add(new Merges(leader, tiers, services, mergeSlots));
         add(new Merges(leader, new MergedCopy(leader, copy), services, mergeSlots));
     }
@@ -182,6 +183,12 @@ final class TieredPartition {
         stable.forgetBelow(copy.mode().isSaved() ? savedOffset() : Long.MAX_VALUE);
         uploads.refresh();
         repair.refresh();
+        // With known losses, readers miss them all the time, and audits already come early.
+        if (!repair.hasLosses()
+                && !repair.hasUnsearched()
+                && services.store().missed().takeFrom(leader.log().manifest())) {
+            tieredAudit.request();
+        }
         inheritLag();
         measure();
         if (!busy) {
@@ -290,10 +297,14 @@ final class TieredPartition {
                 savedOffset(),
                 stable.at(savedOffset()),
                 replica.highWatermark(),
-                Math.max(backupLagMs(), audits.stream().anyMatch(PartitionAudit::isInDoubt) ? 1 : 0),
+                Math.max(backupLagMs(), isInDoubt() ? 1 : 0),
                 storedBytes + copy.savedBytes(),
                 loss.isPresent() ? loss.get() + failure(0).map("; "::concat).orElse("") : problem(),
                 loss.isPresent());
+    }
+
+    private boolean isInDoubt() {
+        return repair.hasUnsearched() || audits.stream().anyMatch(PartitionAudit::isInDoubt);
     }
 
     private long savedOffset() {

@@ -29,12 +29,12 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
     private final ManifestBackup manifest;
     private final TierServices services;
 
-    // Missing objects by end offset. Each is in one of the two.
+    // Missing objects by end offset. Each is in one of the three: it awaits its rebuild, it awaits the search for a
+    // merged object
+    // that holds its batches, or it is lost.
     private final NavigableMap<Long, RemoteObject> pending = new TreeMap<>();
+    private final NavigableMap<Long, RemoteObject> unsearched = new TreeMap<>();
     private final NavigableMap<Long, RemoteObject> gone = new TreeMap<>();
-
-    /** How often an object has entered {@link #gone}. */
-    private long lossCount;
 
     TieredRepair(Leadership leader, Uploads uploads, ManifestBackup manifest, TierServices services) {
         this.leader = leader;
@@ -76,36 +76,50 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
             long end = object.endOffset();
             if (!absent.contains(object)) {
                 pending.remove(end);
+                unsearched.remove(end);
                 gone.remove(end);
             } else if (!pending.containsKey(end) && !gone.containsKey(end)) {
-                fresh.add(object);
                 if (leader.log().tiering().holds(object)) {
+                    fresh.add(object);
                     pending.put(end, object);
                 } else {
-                    giveUp(object);
+                    unsearched.put(end, object);
                 }
             }
         }
         refresh();
-        if (!fresh.isEmpty() && hasLostRecords()) {
-            services.logThrottle().log(LOG.atError(), "{}: {}", leader.replica().name(), describeLoss());
-        }
         return fresh;
     }
 
-    private void giveUp(RemoteObject object) {
-        gone.put(object.endOffset(), object);
-        lossCount++;
+    /** The missing objects beyond a rebuild that do not count as lost yet, because another history may have merged them. */
+    List<RemoteObject> unsearched() {
+        return List.copyOf(unsearched.values());
     }
 
-    /** Rises whenever a missing object turns out to be beyond a rebuild. */
-    long lossCount() {
-        return lossCount;
+    boolean hasUnsearched() {
+        return !unsearched.isEmpty();
     }
 
-    /** The missing objects beyond a rebuild that end after one offset, and at most at another. */
+    /** Ends the search for these objects, and returns those that are still missing. They now count as lost. */
+    List<RemoteObject> giveUp(List<RemoteObject> searched) {
+        List<RemoteObject> lost = new ArrayList<>();
+        for (RemoteObject object : searched) {
+            if (unsearched.remove(object.endOffset(), object)) {
+                gone.put(object.endOffset(), object);
+                lost.add(object);
+            }
+        }
+        if (!lost.isEmpty() && hasLostRecords()) {
+            services.logThrottle().log(LOG.atError(), "{}: {}", leader.replica().name(), describeLoss());
+        }
+        return lost;
+    }
+
+    /** The missing objects beyond a rebuild that end after one offset, and at most at another, in order. */
     List<RemoteObject> goneBetween(long fromOffset, long toOffset) {
-        return List.copyOf(gone.subMap(fromOffset, false, toOffset, true).values());
+        NavigableMap<Long, RemoteObject> both = new TreeMap<>(gone.subMap(fromOffset, false, toOffset, true));
+        both.putAll(unsearched.subMap(fromOffset, false, toOffset, true));
+        return List.copyOf(both.values());
     }
 
     /** Forgets the objects that the log no longer needs. Call it before each poll. */
@@ -114,6 +128,7 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
                 ? Long.MAX_VALUE
                 : leader.log().logStartOffset();
         pending.headMap(start, true).clear();
+        unsearched.headMap(start, true).clear();
         gone.headMap(start, true).clear();
     }
 
@@ -170,7 +185,7 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
         return rebuild(object).thenAccept(rebuilt -> {
             pending.remove(object.endOffset());
             if (!rebuilt) {
-                giveUp(object);
+                unsearched.put(object.endOffset(), object);
             }
         });
     }

@@ -7,10 +7,17 @@ import java.net.URI;
 /** Opens Azure stores. Module {@code azure} provides it through {@link java.util.ServiceLoader}, so that only its users load the SDK. */
 public interface AzureProvider {
     /**
-     * Opens a store and tries it with a {@link StartProbe}.
+     * How to reach a container.
      *
      * @param endpoint the address of the account's Blob service
+     * @param isRestoreSource whether it belongs to another cluster, and so may have a credential of its own
+     */
+    record Settings(StoreUrl.Container container, URI endpoint, boolean isRestoreSource) {}
+
+    /**
+     * Opens a store and tries it.
+     *
      * @throws ObjectStoreException if the account, container or credentials are wrong; the message says which, and has no secret
      */
-    ObjectStore open(StoreUrl.Container container, URI endpoint) throws ObjectStoreException;
+    ObjectStore open(Settings settings, StartProbe probe) throws ObjectStoreException;
 }

@@ -40,51 +40,54 @@ public final class FileObjectStore implements ObjectStore {
     private final Supplier<UUID> uniqueNames;
     private final LongSupplier nowMs;
 
-    /** Set once, by {@link #open}. */
+    /** Set once, by {@link #probe}. */
     private volatile boolean ignoresCase;
 
-    private FileObjectStore(FileSystem files, Path root, Supplier<UUID> uniqueNames, LongSupplier nowMs) {
+    /** Touches no file; see {@link #probe}. */
+    public FileObjectStore(FileSystem files, Path root, Supplier<UUID> uniqueNames, LongSupplier nowMs) {
         this.files = files;
         this.root = root;
         this.uniqueNames = uniqueNames;
         this.nowMs = nowMs;
     }
 
-    /**
-     * Opens the store.
-     *
-     * @throws ObjectStoreException if the directory does not exist or is not writable
-     */
+    /** Returns a store that has passed its {@link #probe}. */
     public static FileObjectStore open(FileSystem files, Path root, Supplier<UUID> uniqueNames, LongSupplier nowMs)
             throws ObjectStoreException {
         FileObjectStore store = new FileObjectStore(files, root, uniqueNames, nowMs);
+        store.probe();
+        return store;
+    }
+
+    /** Returns a store for {@link #get} and {@link #list}, which then change nothing in it. */
+    public static FileObjectStore forReading(FileSystem files, Path root) {
+        Supplier<UUID> noNames = () -> {
+            throw new IllegalStateException(root + " is open only for reading");
+        };
+        // At time 0, no unfinished file counts as abandoned.
+        return new FileObjectStore(files, root, noNames, () -> 0);
+    }
+
+    /** Fails as {@code REFUSED} unless the directory exists and is writable. */
+    public void probe() throws ObjectStoreException {
+        probeReads();
         try {
-            store.requireRoot();
             Path probe = root.resolve(uniqueNames.get() + INCOMING);
             files.open(probe, FileSystem.Access.WRITE).close();
-            store.ignoresCase = SmallFiles.ignoresCase(files, probe);
+            ignoresCase = SmallFiles.ignoresCase(files, probe);
             files.delete(probe);
-            return store;
-        } catch (ObjectStoreException e) {
-            throw new ObjectStoreException(Kind.REFUSED, e.getMessage() + "; create or mount it", e);
         } catch (IOException e) {
             throw new ObjectStoreException(Kind.REFUSED, "Directory " + root + " is not writable: " + e, e);
         }
     }
 
-    /**
-     * Opens a store for {@link #get} and {@link #list}, which then change nothing in it.
-     *
-     * @throws ObjectStoreException if the directory does not exist
-     */
-    public static FileObjectStore openForReading(FileSystem files, Path root) throws ObjectStoreException {
-        Supplier<UUID> noNames = () -> {
-            throw new IllegalStateException(root + " is open only for reading");
-        };
-        // At time 0, no unfinished file counts as abandoned.
-        FileObjectStore store = new FileObjectStore(files, root, noNames, () -> 0);
-        store.requireRoot();
-        return store;
+    /** Fails as {@code REFUSED} unless the directory exists. */
+    public void probeReads() throws ObjectStoreException {
+        try {
+            requireRoot();
+        } catch (ObjectStoreException e) {
+            throw new ObjectStoreException(Kind.REFUSED, e.getMessage() + "; create or mount it", e);
+        }
     }
 
     @Override

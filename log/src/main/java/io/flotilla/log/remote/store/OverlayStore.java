@@ -1,12 +1,16 @@
 package io.flotilla.log.remote.store;
 
+import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * A cluster's own store on top of another one that it only reads, so that it can restore from there. Once it has changed a folder,
@@ -77,6 +81,13 @@ public final class OverlayStore implements ObjectStore {
 
     private static String folderOf(String key) {
         return key.substring(0, key.lastIndexOf('/') + 1);
+    }
+
+    @Override
+    public Optional<CredentialExpiry> credentialExpiry() {
+        return Stream.of(own, source)
+                .flatMap(store -> store.credentialExpiry().stream())
+                .min(Comparator.comparing(CredentialExpiry::time));
     }
 
     @Override

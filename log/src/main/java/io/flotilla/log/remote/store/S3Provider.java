@@ -33,9 +33,9 @@ public interface S3Provider {
             @Nullable String kmsKey) {}
 
     /**
-     * Opens a store and tries it with a {@link StartProbe}.
+     * Opens a store and tries it.
      *
      * @throws ObjectStoreException if the bucket, region or credentials are wrong; the message says which
      */
-    ObjectStore open(Settings settings) throws ObjectStoreException;
+    ObjectStore open(Settings settings, StartProbe probe) throws ObjectStoreException;
 }

@@ -11,10 +11,16 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tries a cloud's store while a broker starts. Wrong settings stop the start, and an outage does not. */
-public final class StartProbe {
-    /** How long a start waits for the store and the credential service. */
-    public static final Duration TIMEOUT = Duration.ofSeconds(10);
+/**
+ * Tries a store while a broker starts. An outage never stops the start. A refusal stops it only if the store is new to the broker, when
+ * wrong settings are the likely cause. Later it means expired credentials, and unattended restarts must not take down the cluster.
+ *
+ * @param isKnown whether the broker has started with this store before
+ * @param timeout how long the start waits for the store and the credential service
+ */
+public record StartProbe(boolean isKnown, Duration timeout) {
+    public static final StartProbe NEW_STORE = new StartProbe(false, Duration.ofSeconds(10));
+    public static final StartProbe KNOWN_STORE = new StartProbe(true, NEW_STORE.timeout);
 
     private static final Logger LOG = LoggerFactory.getLogger(StartProbe.class);
 
@@ -23,27 +29,31 @@ public final class StartProbe {
         void run() throws ObjectStoreException;
     }
 
-    private StartProbe() {}
-
     /**
-     * Makes the call, and only warns if the store or the credential service is away.
+     * Makes the call, and warns if it fails.
      *
-     * @throws ObjectStoreException after closing the store, if it refuses the call
+     * @throws ObjectStoreException after closing the store, if the failure stops the start
      */
-    public static void run(StoreUrl url, ObjectStore store, Call call, Duration timeout) throws ObjectStoreException {
+    public void run(StoreUrl url, ObjectStore store, Call call) throws ObjectStoreException {
         try {
-            await(url, call, timeout);
+            await(url, call);
         } catch (ObjectStoreException e) {
-            if (!e.isRetriable()) {
+            if (e.isRetriable()) {
+                LOG.warn("Object store {} is unreachable; starting anyway. {}", url, e.getMessage());
+            } else if (isKnown) {
+                LOG.warn(
+                        "Object store {} refuses this broker, which has used it before; starting anyway. {}",
+                        url,
+                        e.getMessage());
+            } else {
                 store.close();
                 throw e;
             }
-            LOG.warn("Object store {} is unreachable; starting anyway. {}", url, e.getMessage());
         }
     }
 
     /** On a thread of its own, because an SDK's timeouts may not end a call to a credential service. */
-    private static void await(StoreUrl url, Call call, Duration timeout) throws ObjectStoreException {
+    private void await(StoreUrl url, Call call) throws ObjectStoreException {
         FutureTask<Boolean> probe = new FutureTask<>(() -> {
             call.run();
             LOG.info("Object store {} is reachable", url);

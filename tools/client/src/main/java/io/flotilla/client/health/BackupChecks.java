@@ -41,6 +41,7 @@ final class BackupChecks {
                         Kind.BACKUP_FAILING,
                         Kind.BACKUP_BEHIND,
                         Kind.BACKUP_STOPPED,
+                        Kind.STORE_CREDENTIAL_EXPIRING,
                         Kind.STORE_LOST_OBJECTS,
                         Kind.TOPIC_ONLY_IN_STORE)
                 .flatMap(kind -> summarize(kind, reports(cluster, kind)));

@@ -76,6 +76,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         STORE_UNREACHABLE(
                 Severity.WARNING,
                 "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/operate/tiered-storage.md."),
+        STORE_CREDENTIAL_EXPIRING(Severity.WARNING, "Give the brokers a new one, and restart them one at a time."),
         BACKUP_LOST(Severity.WARNING, "A restore would be incomplete. " + Kind.CHECK_BUCKET),
         BACKUP_FAILING(Severity.WARNING, "The brokers keep retrying. `flotilla backup status` lists every topic."),
         BACKUP_BEHIND(Severity.WARNING, "Look for a slow store or an open transaction; see `flotilla backup status`."),
