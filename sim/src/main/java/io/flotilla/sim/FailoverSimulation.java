@@ -53,7 +53,7 @@ public final class FailoverSimulation {
         this.ledger = new Ledger(network, PAUSE_MS);
     }
 
-    /** @param newestOffsets whether the failover leaves the groups' offsets alone, which makes them skip input */
+    /** With {@code newestOffsets} the failover leaves the groups' offsets alone, which makes them skip input. */
     public static SimResult run(SimOptions options, Variant variant, FailoverPlan plan, boolean newestOffsets) {
         FailoverSimulation run = new FailoverSimulation(options, variant, plan, newestOffsets);
         SimWorld world = run.world;
