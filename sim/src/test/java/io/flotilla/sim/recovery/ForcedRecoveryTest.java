@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.RecoverySimulation;
 import io.flotilla.sim.Seeds;
@@ -17,7 +18,9 @@ import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.ProduceResponse;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -50,6 +53,45 @@ class ForcedRecoveryTest {
                 .mapToObj(seed -> RecoverySimulation.run(Seeds.options(seed), wrong, loss))
                 .anyMatch(result -> Seeds.report(result).contains("leads the history that a recovery gave up"));
         assertThat(caught).as("caught in %d seeds", SEEDS_TO_CATCH).isTrue();
+    }
+
+    /** The restarts skip enough terms to look like another recovery to broker 3, which misses them all. */
+    @Test
+    void restartsOfARecoveredClusterPauseNoCleanupAndLoseNoRecord() {
+        CalmCluster cluster = new CalmCluster();
+        cluster.start(3);
+        cluster.createTopic("kept", 1, 2, 3);
+        PartitionId id = new PartitionId(cluster.image(3).topic("kept").id(), 0);
+        IntFunction<Replica> replica =
+                broker -> cluster.broker(broker).broker().replicas().get(id);
+        cluster.runUntil(() -> cluster.leaderOf("kept-0") == 1);
+        List.of(2, 3).forEach(broker -> cluster.broker(broker).kill());
+        cluster.run(10_000);
+        cluster.recoverMetadata(1);
+        cluster.recover(1, replica.apply(1));
+        List.of(2, 3).forEach(broker -> cluster.broker(broker).start());
+        cluster.run(20_000);
+        configure(cluster, 3, ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
+        int term = replica.apply(3).term();
+        cluster.broker(3).kill();
+
+        for (int restart = 0; restart < 20; restart++) {
+            List.of(1, 2).forEach(broker -> cluster.broker(broker).kill());
+            List.of(1, 2).forEach(broker -> cluster.broker(broker).start());
+            cluster.runUntil(() ->
+                    cluster.broker(1).isReady() && cluster.broker(2).isReady() && cluster.leaderOf("kept-0") == 1);
+            cluster.run(1_000);
+            cluster.append(replica.apply(cluster.leaderOf("kept-0")));
+        }
+        assertThat(RecoveryTerms.isRecoveryBetween(term, replica.apply(1).term()))
+                .isTrue();
+        cluster.broker(3).start();
+        cluster.run(10_000);
+        cluster.broker(1).kill();
+
+        cluster.runUntil(
+                () -> cluster.leaderOf("kept-0") > 1 && replica.apply(3).highWatermark() == 20);
+        assertThat(cluster.image(3).clusterConfigs()).containsEntry("log.cleanup.paused", "false");
     }
 
     @Test
