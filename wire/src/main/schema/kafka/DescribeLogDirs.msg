@@ -28,3 +28,6 @@ response
     syncNanos           int64        2+ tag 10002 ignorable
     saturatedPercent    int32        2+ tag 10003 ignorable   # of the last second, in which writes waited for the disk
     device              int64        2+ tag 10004 ignorable   # the same for a broker's directories on one file system; 0 if unknown
+    failedMoves         int32        2+ tag 10005 ignorable   # recent moves to this directory that failed in a row
+    moveFailure         string       2+ tag 10006 ignorable   # why the last of them failed
+    isBackingOff        bool         2+ tag 10007 ignorable   # the balancer must send no replica here yet

@@ -56,7 +56,7 @@ final class BalanceReport {
 
     /** Everything that a rebalance would do. */
     RebalanceResponse plan(boolean unpin) {
-        Plan plan = Planner.plan(situation.load(unpin), new Planner.Scope(true, Planner.Scope.UNLIMITED, 0));
+        Plan plan = Planner.plan(situation.load(unpin), new Planner.Scope(true, Planner.Scope.UNLIMITED, 0, true));
         List<RebalanceResponse.Move> moves = new ArrayList<>();
         plan.moves().stream()
                 .limit(maxMoves)
@@ -149,7 +149,7 @@ final class BalanceReport {
         Map<PartitionId, List<Integer>> planned = new HashMap<>();
         // Planning is costly, and only the blocker of a decommission needs it.
         if (image.brokers().keySet().stream().anyMatch(image.balance()::isLeaving)) {
-            Planner.plan(load, new Planner.Scope(false, Planner.Scope.UNLIMITED, BalanceSettings.NEVER))
+            Planner.plan(load, new Planner.Scope(false, Planner.Scope.UNLIMITED, BalanceSettings.NEVER, false))
                     .moves()
                     .forEach(move -> planned.put(move.partition().id(), move.target()));
         }
@@ -187,7 +187,7 @@ final class BalanceReport {
             return name(partition) + " has no leader; see flotilla partition explain";
         }
         if (planned.contains(broker)) {
-            return "no active broker that is alive, has enough free space and is in a suitable rack can take "
+            return "no active broker that is alive, has enough free space that is not cordoned and is in a suitable rack can take "
                     + name(partition);
         }
         return partition.moving() && !situation.isProgressing(partition)

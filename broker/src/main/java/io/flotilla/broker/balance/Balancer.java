@@ -58,7 +58,7 @@ public final class Balancer {
     private volatile long shortfallBytes;
 
     /** A round and everything that it was planned from. */
-    private record Planned(Situation.Inputs inputs, boolean balanceReplicas, int imbalancePercent, Round round) {}
+    private record Planned(Situation.Inputs inputs, Round.Goals goals, Round round) {}
 
     private volatile @Nullable Planned planned;
 
@@ -142,7 +142,8 @@ public final class Balancer {
         BalanceSettings settings = observer.settings();
         boolean enabled = settings.automatic() || requested;
         boolean balanceReplicas = requested || (enabled && observer.isSteady());
-        int imbalancePercent = requested ? 0 : settings.imbalancePercent();
+        Round.Goals goals = new Round.Goals(
+                balanceReplicas, requested ? 0 : settings.imbalancePercent(), requested || observer.mustEvenLeaders());
         Set<Integer> gone = enabled ? observer.gone() : Set.of();
         // Returning leaders needs no sizes, but the choice among leader racks must know the full brokers.
         CompletableFuture<Usage> usage = CompletableFuture.completedFuture(Usage.NONE);
@@ -151,24 +152,21 @@ public final class Balancer {
         } else if (balanceReplicas || !gone.isEmpty() || settings.hasPreferences(observer.image())) {
             usage = observer.idleUsage(CHECKS_PER_SURVEY * settings.checkMs());
         }
-        return observer.compute(usage, gone, situation -> plan(situation, balanceReplicas, imbalancePercent))
+        return observer.compute(usage, gone, situation -> plan(situation, goals))
                 .thenCombine(balanceReplicas ? spreadVoters() : DONE, (round, nothing) -> round)
                 .thenComposeAsync(round -> carryOut(round, requested), loop)
                 .thenComposeAsync(nothing -> urgent || !gone.isEmpty() ? retire(log, gone) : DONE, loop);
     }
 
     /** Planning looks at every partition, so the last result stands while nothing has changed. On a blocking thread. */
-    private Round plan(Situation situation, boolean balanceReplicas, int imbalancePercent) {
+    private Round plan(Situation situation, Round.Goals goals) {
         Situation.Inputs inputs = situation.inputs();
         Planned before = planned;
-        if (before != null
-                && before.inputs().equals(inputs)
-                && before.balanceReplicas() == balanceReplicas
-                && before.imbalancePercent() == imbalancePercent) {
+        if (before != null && before.inputs().equals(inputs) && before.goals().equals(goals)) {
             return before.round();
         }
-        Round round = Round.plan(situation, balanceReplicas, imbalancePercent);
-        planned = new Planned(inputs, balanceReplicas, imbalancePercent, round);
+        Round round = Round.plan(situation, goals);
+        planned = new Planned(inputs, goals, round);
         return round;
     }
 
@@ -196,6 +194,7 @@ public final class Balancer {
 
     private CompletableFuture<Void> reassign(Round round, List<Target> targets, boolean requested) {
         last = round;
+        observer.found(round.leaders());
         shortfallBytes = round.shortfallBytes().orElse(shortfallBytes);
         boolean transferring = transfers.offer(round.plan().transfers());
         if (!targets.isEmpty()) {

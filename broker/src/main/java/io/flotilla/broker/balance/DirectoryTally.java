@@ -41,7 +41,8 @@ final class DirectoryTally {
         broker.forEach(tally -> tally.arrivingBytes += partition.bytes());
     }
 
-    DirectoryLoad load(long reserveBytes) {
+    /** @param brokerCordoned whether the metadata shows the whole broker as cordoned, which may be newer than the report */
+    DirectoryLoad load(long reserveBytes, boolean brokerCordoned) {
         long total = reported.totalBytes();
         long replicaBytes =
                 reported.replicas().values().stream().mapToLong(Long::longValue).sum();
@@ -51,6 +52,7 @@ final class DirectoryTally {
                 total - reported.freeBytes() + Math.min(reserveBytes, total),
                 arrivingBytes,
                 replicaBytes - stayingBytes,
-                staying);
+                staying,
+                reported.takesReplicas() && !brokerCordoned);
     }
 }

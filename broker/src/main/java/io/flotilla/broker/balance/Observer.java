@@ -24,6 +24,7 @@ public final class Observer {
     private final Clock clock;
     private final Executor blocking;
     private final Absences absences = new Absences();
+    private final LeaderImbalance imbalance = new LeaderImbalance();
 
     public Observer(
             ClusterView view,
@@ -58,7 +59,19 @@ public final class Observer {
             absences.update(view, clock.nanoTime());
         } else {
             absences.clear();
+            // If this broker takes over the balancer's moves, it finishes them with even leaders.
+            found(image().balance().copying() ? LeaderImbalance.State.EVENING : LeaderImbalance.State.TOLERABLE);
         }
+    }
+
+    /** Notes how even a round has found the preferred leaders. */
+    void found(LeaderImbalance.State leaders) {
+        imbalance.update(leaders, clock.nanoTime());
+    }
+
+    /** See {@link LeaderImbalance#isDue}. */
+    boolean mustEvenLeaders() {
+        return imbalance.isDue(clock.nanoTime());
     }
 
     /** The brokers that have been down for {@code replica.rebuild.delay.ms}. */

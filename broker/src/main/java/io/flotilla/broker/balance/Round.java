@@ -25,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
  * @param bytesLeft what all of them still have to copy
  * @param movesLocally whether replicas move between the log directories of a broker, or are about to
  * @param shortfallBytes the most space that is missing to replace any one broker; empty if this round did not measure it
+ * @param leaders how even the preferred leaders are
  */
 @NullMarked
 record Round(
@@ -34,18 +35,35 @@ record Round(
         int stalled,
         long bytesLeft,
         boolean movesLocally,
-        OptionalLong shortfallBytes) {
-    static final Round NONE =
-            new Round(new Plan(List.of(), List.of(), List.of()), List.of(), 0, 0, 0, false, OptionalLong.of(0));
+        OptionalLong shortfallBytes,
+        LeaderImbalance.State leaders) {
+    static final Round NONE = new Round(
+            new Plan(List.of(), List.of(), List.of()),
+            List.of(),
+            0,
+            0,
+            0,
+            false,
+            OptionalLong.of(0),
+            LeaderImbalance.State.TOLERABLE);
+
+    /** What a round aims for; see {@link Planner.Scope}. A broker without replicas gets its share of the leaders in any case. */
+    record Goals(boolean balanceReplicas, int imbalancePercent, boolean evenLeaders) {}
 
     /** Plans as many moves as {@code replica.rebalance.concurrent.moves} leaves room for. */
-    static Round plan(Situation situation, boolean balanceReplicas, int imbalancePercent) {
+    static Round plan(Situation situation, Goals goals) {
         ClusterLoad load = situation.load(false);
         List<PartitionLoad> pending =
                 load.partitions().stream().filter(PartitionLoad::moving).toList();
         int moving = (int) pending.stream().filter(situation::isProgressing).count();
+        boolean evenLeaders = goals.evenLeaders() || (goals.balanceReplicas() && Planner.hasEmptyBroker(load));
         Plan plan = Planner.plan(
-                load, new Planner.Scope(balanceReplicas, situation.settings().maxMoves() - moving, imbalancePercent));
+                load,
+                new Planner.Scope(
+                        goals.balanceReplicas(),
+                        situation.settings().maxMoves() - moving,
+                        goals.imbalancePercent(),
+                        evenLeaders));
         List<Target> targets = plan.moves().stream()
                 .map(move -> new Target(
                         move.partition().id(),
@@ -64,7 +82,14 @@ record Round(
                         .mapToLong(Shortfall::bytes)
                         .max()
                         .orElse(0));
-        return new Round(plan, targets, moving, pending.size() - moving, bytesLeft, movesLocally, shortfallBytes);
+        LeaderImbalance.State leaders = LeaderImbalance.State.TOLERABLE;
+        if (evenLeaders && (moving > 0 || !targets.isEmpty())) {
+            leaders = LeaderImbalance.State.EVENING;
+        } else if (goals.balanceReplicas() && Planner.hasUnevenLeaders(load)) {
+            leaders = LeaderImbalance.State.UNEVEN;
+        }
+        return new Round(
+                plan, targets, moving, pending.size() - moving, bytesLeft, movesLocally, shortfallBytes, leaders);
     }
 
     /** Whether moves are in progress or about to start. */

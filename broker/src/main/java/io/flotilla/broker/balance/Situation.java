@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
 import io.flotilla.broker.model.PartitionId;
@@ -90,17 +91,19 @@ record Situation(
                 !unpin && image.balance().isPinned(topic.id(), index),
                 measured.bytes(),
                 (long) measured.bytesPerSecond(),
-                preference);
+                preference,
+                TopicNames.isInternal(topic.name()));
     }
 
     private BrokerLoad broker(BrokerInfo broker, List<DirectoryTally> directories) {
+        boolean cordoned = image.featureSupport(broker.id()).isCordoned();
         return new BrokerLoad(
                 broker.id(),
                 Objects.requireNonNullElse(broker.rack(), ""),
                 image.balance().stateOf(broker.id()),
                 gone.contains(broker.id()),
                 directories.stream()
-                        .map(tally -> tally.load(settings.reserveBytes()))
+                        .map(tally -> tally.load(settings.reserveBytes(), cordoned))
                         .toList());
     }
 

@@ -35,11 +35,12 @@ final class Usage {
     record Partition(long bytes, double bytesPerSecond) {}
 
     /**
-     * A working log directory, or all those that share a disk, under the path of the first.
+     * A working log directory, or all those that share a disk, under the path of the first that takes replicas.
      *
      * @param device identifies the file system; 0 if that is unknown
      * @param replicas their sizes
      * @param futures the bytes copied so far, of the replicas that move here from the broker's other directories
+     * @param takesReplicas false if it is cordoned, or if moves to it have failed lately
      */
     record Directory(
             String path,
@@ -47,7 +48,8 @@ final class Usage {
             long totalBytes,
             long freeBytes,
             Map<Name, Long> replicas,
-            Map<Name, Long> futures) {
+            Map<Name, Long> futures,
+            boolean takesReplicas) {
         static Directory of(DescribeLogDirsResponse.LogDir reported) {
             Map<Name, Long> replicas = new HashMap<>();
             Map<Name, Long> futures = new HashMap<>();
@@ -63,22 +65,24 @@ final class Usage {
                     reported.totalBytes(),
                     reported.usableBytes(),
                     replicas,
-                    futures);
+                    futures,
+                    !reported.isCordoned() && !reported.isBackingOff());
         }
 
         /** Quotas can divide a file system, and then the space differs. */
         boolean sharesSpaceWith(Directory other) {
-            return device != 0 && device == other.device && isLike(other);
+            return device != 0 && device == other.device && hasSpaceLike(other);
         }
 
         Directory mergedWith(Directory other) {
             return new Directory(
-                    path,
+                    takesReplicas ? path : other.path,
                     device,
                     totalBytes,
                     freeBytes,
                     union(replicas, other.replicas),
-                    union(futures, other.futures));
+                    union(futures, other.futures),
+                    takesReplicas || other.takesReplicas);
         }
 
         private static Map<Name, Long> union(Map<Name, Long> first, Map<Name, Long> second) {
@@ -88,6 +92,10 @@ final class Usage {
         }
 
         boolean isLike(Directory other) {
+            return takesReplicas == other.takesReplicas && hasSpaceLike(other);
+        }
+
+        private boolean hasSpaceLike(Directory other) {
             return totalBytes == other.totalBytes
                     && Math.abs(freeBytes - other.freeBytes) <= totalBytes / NOISE_DIVISOR;
         }

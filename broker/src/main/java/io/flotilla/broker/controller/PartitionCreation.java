@@ -119,8 +119,9 @@ final class PartitionCreation {
     private List<List<Integer>> plan(TopicInfo existing, CreatePartitionsRequest.Topic topic) {
         int more = topic.count() - existing.partitions();
         if (topic.assignments() == null) {
-            return planner.place(
-                    existing.targets(), more, existing.targets().get(0).size(), existing.configs());
+            int factor = existing.targets().get(0).size();
+            planner.requireUncordoned(factor);
+            return planner.place(existing.targets(), more, factor, existing.configs());
         }
         if (topic.assignments().size() != more) {
             throw new Refusal(

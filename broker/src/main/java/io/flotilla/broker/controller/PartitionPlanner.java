@@ -33,6 +33,7 @@ final class PartitionPlanner {
     private final ConfigLayers layers;
     private final int maxInCluster;
     private final Placement placement;
+    private final List<Integer> cordoned;
     private int planned;
 
     PartitionPlanner(MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness) {
@@ -47,6 +48,11 @@ final class PartitionPlanner {
                 liveness::isAlive,
                 state.replicaCounts);
         state.balance.states().keySet().forEach(placement::avoidAsLeader);
+        this.cordoned = state.featureSupport.entrySet().stream()
+                .filter(broker -> broker.getValue().isCordoned() && !state.balance.isLeaving(broker.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+        cordoned.forEach(placement::cordon);
     }
 
     private static int maxForHeap() {
@@ -57,6 +63,16 @@ final class PartitionPlanner {
     /** The number of brokers that can take new replicas. */
     int brokers() {
         return placement.brokers();
+    }
+
+    /** Refuses a replication factor that needs a cordoned broker. Without this call, {@link #place} uses those as the last choice. */
+    void requireUncordoned(int replicationFactor) {
+        if (replicationFactor <= brokers() && replicationFactor > brokers() - cordoned.size()) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REPLICATION_FACTOR,
+                    "Replication factor %d needs one of the brokers %s, whose log directories are all cordoned; change cordoned.log.dirs or add a broker"
+                            .formatted(replicationFactor, cordoned));
+        }
     }
 
     /**

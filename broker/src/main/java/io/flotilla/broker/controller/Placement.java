@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * Where the replicas of new partitions go. Greedy and deterministic, in this order of importance: living brokers; within a
+ * Where the replicas of new partitions go. Greedy and deterministic, in this order of importance: brokers that are not cordoned; living brokers; within a
  * partition, as many racks as possible, the topic's leader racks first; within a topic, preferred leaders and then replicas as even as possible; over
  * the cluster, the brokers that have least. One leader's followers vary, so that what it led is spread when it fails.
  *
@@ -20,6 +20,7 @@ import java.util.function.IntPredicate;
  */
 final class Placement {
     private final int[] ids;
+    private final boolean[] cordoned;
     private final boolean[] dead;
     private final boolean[] avoidedAsLeader;
     private final int[] rack;
@@ -47,6 +48,7 @@ final class Placement {
     Placement(Collection<BrokerInfo> brokers, IntPredicate alive, ReplicaCounts counts) {
         int count = brokers.size();
         ids = new int[count];
+        cordoned = new boolean[count];
         dead = new boolean[count];
         avoidedAsLeader = new boolean[count];
         rack = new int[count];
@@ -78,6 +80,14 @@ final class Placement {
         Integer index = indexOfId.get(brokerId);
         if (index != null) {
             avoidedAsLeader[index] = true;
+        }
+    }
+
+    /** Gives a broker replicas only where the others are too few. */
+    void cordon(int brokerId) {
+        Integer index = indexOfId.get(brokerId);
+        if (index != null) {
+            cordoned[index] = true;
         }
     }
 
@@ -150,7 +160,8 @@ final class Placement {
     }
 
     private int compareAsLeader(int a, int b) {
-        int order = Boolean.compare(dead[a], dead[b]);
+        int order = Boolean.compare(cordoned[a], cordoned[b]);
+        order = order != 0 ? order : Boolean.compare(dead[a], dead[b]);
         order = order != 0 ? order : Boolean.compare(avoidedAsLeader[a], avoidedAsLeader[b]);
         order = order != 0 ? order : Integer.compare(topicRanks[a], topicRanks[b]);
         order = order != 0 ? order : topicLeaders[a] - topicLeaders[b];
@@ -173,7 +184,8 @@ final class Placement {
 
     /** Among brokers with equally many replicas of the topic, one that led already: the others' turn to lead will come. */
     private int compareAsFollower(int a, int b) {
-        int order = Boolean.compare(dead[a], dead[b]);
+        int order = Boolean.compare(cordoned[a], cordoned[b]);
+        order = order != 0 ? order : Boolean.compare(dead[a], dead[b]);
         order = order != 0 ? order : rackReplicas[rack[a]] - rackReplicas[rack[b]];
         // One replica in each leader rack is enough to fall back on.
         order = order != 0 || rackReplicas[rack[a]] > 0 ? order : Integer.compare(topicRanks[a], topicRanks[b]);

@@ -282,11 +282,12 @@ final class TopicCreation {
         int factor = topic.replicationFactor() == DEFAULT
                 ? defaults.replicationFactor(topic.name())
                 : topic.replicationFactor();
-        return planner.place(
-                List.of(),
-                partitions,
-                evenFactors.factor(factor, TopicNames.isInternal(topic.name()), planner.brokers()),
-                configs);
+        boolean internal = TopicNames.isInternal(topic.name());
+        int replicas = evenFactors.factor(factor, internal, planner.brokers());
+        if (!internal) {
+            planner.requireUncordoned(replicas);
+        }
+        return planner.place(List.of(), partitions, replicas, configs);
     }
 
     private List<List<Integer>> assigned(CreateTopicsRequest.Topic topic) {

@@ -4,6 +4,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -58,7 +59,7 @@ public final class Registration {
                 .port(advertised.port())
                 .rack(config.get(BrokerProperties.BROKER_RACK))
                 .directories(parts.directories().workingIds())
-                .features(support.toList(RegisterBrokerRequest.Feature::new))
+                .features(currentSupport().toList(RegisterBrokerRequest.Feature::new))
                 .holdsLevels(support.holdsLevels())
                 .endpoints(config.listeners().advertised().stream()
                         .map(endpoint -> new RegisterBrokerRequest.Endpoint(
@@ -81,6 +82,11 @@ public final class Registration {
                 });
     }
 
+    private FeatureSupport currentSupport() {
+        LogDirectories directories = parts.directories();
+        return directories.working().allMatch(directories::isCordoned) ? support.cordoned() : support;
+    }
+
     /** Asks again if the cluster knows something else, or may. To be called now and then once it has answered. */
     public void look() {
         // A decommissioned broker may never receive the record that unregisters it; the refusal tells it.
@@ -98,7 +104,7 @@ public final class Registration {
     private boolean isAsItIs() {
         MetadataImage image = parts.metadata().image();
         return image.isRegistered(config.nodeId(), parts.incarnation())
-                && image.featureSupport(config.nodeId()).equals(support)
+                && image.featureSupport(config.nodeId()).equals(currentSupport())
                 && image.directories(config.nodeId()).equals(parts.directories().workingIds());
     }
 

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -77,6 +78,7 @@ public final class LogDirectories {
     private final Set<LogDirectory> inUpkeep = ConcurrentHashMap.newKeySet();
 
     private volatile double ceilingShare = 1;
+    private volatile Supplier<Cordon> cordon = () -> Cordon.NONE;
 
     /** @param opened at least one */
     public LogDirectories(List<LogDirectory> opened, List<Unusable> unusable) {
@@ -349,7 +351,7 @@ public final class LogDirectories {
 
     /**
      * Where a replica that is not here yet is to lie: as somebody wished, else where most bytes are free when each replica made
-     * lately has grown to what is promised to it. On one loop.
+     * lately has grown to what is promised to it. A cordoned directory is the last choice. On one loop.
      *
      * @return null if no directory works
      */
@@ -358,7 +360,10 @@ public final class LogDirectories {
             promised.merge(promises.remove().directory(), -1, Integer::sum);
         }
         LogDirectory wished = wishes.remove(id);
-        LogDirectory chosen = wished != null && wished.failure() == null ? wished : roomiest();
+        // Lost metadata returns to the directory that remembers its votes.
+        boolean granted =
+                wished != null && wished.failure() == null && (id.equals(PartitionId.METADATA) || !isCordoned(wished));
+        LogDirectory chosen = granted ? wished : roomiest();
         if (chosen != null) {
             promises.add(new Promise(chosen, nowNanos + PROMISED_NANOS));
             promised.merge(chosen, 1, Integer::sum);
@@ -371,8 +376,18 @@ public final class LogDirectories {
         ceilingShare = percent / 100.0;
     }
 
+    /** Sets the source of the current {@code cordoned.log.dirs}. Any thread may call it. */
+    public void followCordon(Supplier<Cordon> current) {
+        cordon = current;
+    }
+
+    public boolean isCordoned(LogDirectory directory) {
+        return cordon.get().covers(directory.path());
+    }
+
     private LogDirectory roomiest() {
-        Comparator<LogDirectory> most = Comparator.comparing((LogDirectory directory) -> !directory.isShortOfSpace())
+        Comparator<LogDirectory> most = Comparator.comparing((LogDirectory directory) -> !isCordoned(directory))
+                .thenComparing(directory -> !directory.isShortOfSpace())
                 .thenComparing(directory -> directory.usedShare() <= ceilingShare)
                 .thenComparing(
                         directory -> directory.lastFreeSpace() - promised.getOrDefault(directory, 0) * PROMISED_BYTES);

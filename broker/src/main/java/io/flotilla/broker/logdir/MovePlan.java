@@ -97,6 +97,11 @@ final class MovePlan {
         targets.remove(id);
     }
 
+    /** Drops all moves to a directory. */
+    void removeAll(UUID directory) {
+        targets.values().removeIf(directory::equals);
+    }
+
     /** Takes a replica off the list, unless it is to go somewhere else than there by now. */
     void remove(PartitionId id, UUID directory) {
         targets.remove(id, directory);

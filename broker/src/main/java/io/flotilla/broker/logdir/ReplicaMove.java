@@ -1,6 +1,7 @@
 package io.flotilla.broker.logdir;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.Retry;
@@ -48,6 +49,7 @@ final class ReplicaMove {
     private boolean cancelled;
     private boolean closing;
     private int looks;
+    private String cause = "";
 
     /** How a move ends. */
     enum Outcome {
@@ -84,7 +86,7 @@ final class ReplicaMove {
                             if (failure == null) {
                                 copyOn();
                             } else {
-                                giveUp(failure.toString());
+                                giveUp(failure);
                             }
                         },
                         loop);
@@ -94,6 +96,11 @@ final class ReplicaMove {
     /** Gives up, unless it is too late for that. */
     void cancel() {
         cancelled = true;
+    }
+
+    /** Why the replica did not move, once the move has ended. */
+    String cause() {
+        return cause;
     }
 
     /** Bytes copied so far. Any thread. */
@@ -120,6 +127,8 @@ final class ReplicaMove {
     private String obstacle() {
         if (cancelled) {
             return "the move was cancelled";
+        } else if (replicas.directories().isCordoned(to)) {
+            return to.path() + " is cordoned";
         } else if (!isOpen()) {
             return "the replica has stopped";
         } else if (to.failure() != null || to.isShortOfSpace()) {
@@ -144,7 +153,7 @@ final class ReplicaMove {
                 .whenCompleteAsync(
                         (bytes, broken) -> {
                             if (broken != null) {
-                                giveUp(broken.toString());
+                                giveUp(broken);
                             } else if (bytes > 0) {
                                 looks = 0;
                                 after(pauseMs(bytes), this::copyOn);
@@ -243,7 +252,7 @@ final class ReplicaMove {
                                 looks = 0;
                                 tellOfDamage();
                             } else {
-                                giveUp(failure.toString());
+                                giveUp(failure);
                             }
                         },
                         loop);
@@ -269,7 +278,13 @@ final class ReplicaMove {
                         && unchecked.getCause() instanceof ShortageException);
     }
 
+    private void giveUp(Throwable failure) {
+        Throwable root = Futures.cause(failure);
+        giveUp((root instanceof UncheckedIOException unchecked ? unchecked.getCause() : root).toString());
+    }
+
     private void giveUp(String why) {
+        cause = why;
         Outcome outcome = mayDoBetterLater() ? Outcome.PUT_OFF : Outcome.GIVEN_UP;
         inBackground(move::cancel)
                 .whenCompleteAsync(
@@ -290,6 +305,7 @@ final class ReplicaMove {
         boolean hasStopped = !closing && !isOpen();
         return cancelled
                 || hasStopped
+                || replicas.directories().isCordoned(to)
                 || to.failure() != null
                 || replica.directory().failure() != null;
     }

@@ -30,11 +30,15 @@ public final class ReplicaMoves {
     static final int MOST_PLANNED = 10_000;
     private static final long LOOK_MS = 1_000;
 
+    /** After so many failures in a row the fault lies with the directory, and not with a replica. */
+    private static final int MAX_FAILURES = 3;
+
     private final Replicas replicas;
     private final EventLoop loop;
     private final Executor blocking;
     private final Supplier<RateLimiter> limiters;
     private final MovePlan plan;
+    private final MoveFailures failures;
     private PartitionId moving;
     private LogDirectory target;
     private ReplicaMove move;
@@ -50,6 +54,11 @@ public final class ReplicaMoves {
         // One for each move: a cancelled move leaves no debt to the next one.
         this.limiters = () -> new RateLimiter(() -> Math.max(1, bytesPerSecond.getAsLong()), 0, clock::nanoTime);
         this.plan = new MovePlan(loop, blocking);
+        this.failures = new MoveFailures(clock::nanoTime);
+    }
+
+    public MoveFailures failures() {
+        return failures;
     }
 
     /**
@@ -106,7 +115,7 @@ public final class ReplicaMoves {
      * there when it comes. Any thread.
      *
      * @return completes on the loop, once no stop can undo that; NONE, or REPLICA_NOT_AVAILABLE for one that is not here, or
-     *     KAFKA_STORAGE_ERROR for what cannot be, or cannot be noted
+     *     INVALID_REPLICA_ASSIGNMENT for a cordoned directory, or KAFKA_STORAGE_ERROR for what cannot be, or cannot be noted
      */
     public CompletableFuture<ErrorCode> ask(PartitionId id, LogDirectory to) {
         return loop.call(() -> accept(id, to));
@@ -116,6 +125,9 @@ public final class ReplicaMoves {
         Replica replica = replicas.get(id);
         if (to.failure() != null || closed) {
             return CompletableFuture.completedFuture(ErrorCode.KAFKA_STORAGE_ERROR);
+        }
+        if (replicas.directories().isCordoned(to) && (replica == null || replica.directory() != to)) {
+            return CompletableFuture.completedFuture(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
         }
         if (replica == null) {
             replicas.directories().wish(id, to);
@@ -163,7 +175,8 @@ public final class ReplicaMoves {
             PartitionId id = planned.getKey();
             Replica replica = replicas.get(id);
             LogDirectory to = working(planned.getValue());
-            if (!replicas.isWanted(id) || replica != null && replica.directory() == to) {
+            boolean cordoned = to != null && replicas.directories().isCordoned(to);
+            if (!replicas.isWanted(id) || cordoned || replica != null && replica.directory() == to) {
                 plan.remove(id);
                 plan.save();
             } else if (replica != null && to != null && canMove(replica)) {
@@ -201,6 +214,16 @@ public final class ReplicaMoves {
     }
 
     private void ended(ReplicaMove.Outcome outcome) {
+        if (outcome == ReplicaMove.Outcome.MOVED) {
+            failures.succeeded(target);
+        } else if (outcome == ReplicaMove.Outcome.GIVEN_UP
+                && !closed
+                && failures.failed(target, move.cause()) >= MAX_FAILURES) {
+            LOG.warn(
+                    "Moves to {} keep failing, so the broker drops the pending ones. Fix the cause and request them again",
+                    target.path());
+            plan.removeAll(target.identity().directoryId());
+        }
         if (outcome != ReplicaMove.Outcome.PUT_OFF && !closed) {
             plan.remove(moving, target.identity().directoryId());
             plan.save();

@@ -29,6 +29,9 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
     /** Likewise: the level is the broker's heap in MiB, up to the highest level. Unlike a new field, an older leader records it. */
     private static final String HEAP_MIB = "heap.mib";
 
+    /** Likewise: all working log directories of the broker are cordoned. */
+    private static final String CORDONED = "cordoned";
+
     public FeatureSupport {
         highestLevels = TreePMap.fromSortedMap(highestLevels);
     }
@@ -76,6 +79,15 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
 
     public boolean writesTables() {
         return highestLevels.containsKey(ICEBERG);
+    }
+
+    /** Returns this support for a broker that has no log directory for new replicas. */
+    public FeatureSupport cordoned() {
+        return new FeatureSupport(TreePMap.fromSortedMap(highestLevels).plus(CORDONED, 1), holdsLevels);
+    }
+
+    public boolean isCordoned() {
+        return highestLevels.containsKey(CORDONED);
     }
 
     /** Returns this support for a broker with so much heap. */

@@ -60,7 +60,10 @@ class UsageSurveyTest {
                 0,
                 0,
                 0,
-                0);
+                0,
+                0,
+                "",
+                false);
         return CompletableFuture.completedFuture(
                 new TreeMap<>(Map.of(1, new DescribeLogDirsResponse(0, (short) 0, List.of(directory)))));
     }

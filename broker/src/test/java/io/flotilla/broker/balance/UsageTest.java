@@ -30,18 +30,32 @@ class UsageTest {
                 .containsOnly(600_000L);
     }
 
+    @Test
+    void aDiskTakesReplicasThroughADirectoryThatIsNeitherCordonedNorBackingOff() {
+        LogDir cordoned = builder("a", 7, 300_000).isCordoned(true).build();
+        LogDir failing = builder("b", 8, 300_000).isBackingOff(true).build();
+
+        assertThat(disks(cordoned, failing).directories()).hasSize(2).noneMatch(Usage.Directory::takesReplicas);
+        assertThat(disks(cordoned, directory("c", 7, 300_000)).directories())
+                .singleElement()
+                .matches(disk -> disk.takesReplicas() && disk.path().equals("/c"));
+    }
+
     private static Usage.Disks disks(LogDir... directories) {
         return Usage.Disks.of(
                 DescribeLogDirsResponse.builder().results(List.of(directories)).build());
     }
 
     private static LogDir directory(String name, long device, long freeBytes) {
+        return builder(name, device, freeBytes).build();
+    }
+
+    private static LogDir.Builder builder(String name, long device, long freeBytes) {
         return LogDir.builder()
                 .logDir("/" + name)
                 .device(device)
                 .totalBytes(1_000_000)
                 .usableBytes(freeBytes)
-                .topics(List.of(new Topic(name, List.of(new Partition(0, 100, 0, false)))))
-                .build();
+                .topics(List.of(new Topic(name, List.of(new Partition(0, 100, 0, false)))));
     }
 }

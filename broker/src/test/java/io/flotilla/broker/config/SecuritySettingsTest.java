@@ -74,6 +74,8 @@ class SecuritySettingsTest {
     void noSettingThatAClientCanChangeNamesAFileUrlClassOrSecret() {
         assertThat(BrokerProperties.all().values())
                 .filteredOn(BrokerSettings::isAlterable)
+                // The broker only compares these paths with log.dirs, and never opens them.
+                .filteredOn(property -> property != BrokerProperties.CORDONED_LOG_DIRS)
                 .isNotEmpty()
                 .noneMatch(property -> property.type() == ValueType.PASSWORD
                         || property.type() == ValueType.CLASS

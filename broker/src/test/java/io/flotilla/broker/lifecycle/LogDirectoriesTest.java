@@ -148,6 +148,19 @@ class LogDirectoriesTest {
     }
 
     @Test
+    void aCordonedDirectoryIsTheLastChoiceDespiteSpaceAndWishes() throws IOException {
+        LogDirectories directories = withFree(3L << 40, 1L << 40);
+        directories.wish(new PartitionId(TOPIC, 0), directories.opened().get(0));
+
+        directories.followCordon(() -> new Cordon(List.of(A + "/", "/unknown")));
+        assertThat(placedInA(directories, 10, 0)).isZero();
+
+        directories.followCordon(() -> new Cordon(List.of("*")));
+        assertThat(directories.opened()).allMatch(directories::isCordoned);
+        assertThat(placedInA(directories, 1, 0)).isOne();
+    }
+
+    @Test
     void aWishCountsMoreThanSpaceOnce() throws IOException {
         LogDirectories directories = withFree(3L << 40, 1L << 40);
         PartitionId id = new PartitionId(TOPIC, 0);

@@ -2,6 +2,7 @@ package io.flotilla.broker.logdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.lifecycle.Cordon;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -219,6 +222,72 @@ class ReplicaMovesTest {
         assertThat(directory(2)).isEqualTo("/data");
         assertThat(cluster.broker(2).files.list(Path.of("/data2"))).noneMatch(name -> name.endsWith("-future"));
         assertAllHaveAll();
+        cluster.stopAll();
+    }
+
+    @Test
+    void aCordonEndsAndRefusesMovesToItsDirectory() {
+        start(1);
+        TestBroker broker = cluster.broker(2);
+        broker.holdDisk();
+        ask(2, "/data2");
+
+        broker.replicas().directories().followCordon(() -> new Cordon(List.of("*")));
+        broker.releaseDisk();
+
+        cluster.await(() -> futures(2).isEmpty());
+        assertThat(directory(2)).isEqualTo("/data");
+        assertThat(broker.moves().failures().of(broker.directory("/data2"))).isNull();
+        assertThat(ask(2, "/data2")).isCompletedWithValue(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+        assertThat(ask(2, "/data")).isCompletedWithValue(ErrorCode.NONE);
+        cluster.stopAll();
+    }
+
+    @Test
+    void failedMovesDoubleTheBackoffUntilOneSucceeds() {
+        start(1);
+        TestBroker broker = cluster.broker(2);
+        Supplier<MoveFailures.Report> report = () -> broker.moves().failures().of(broker.directory("/data2"));
+        for (int count = 1; count <= 2; count++) {
+            broker.openAtMost(0);
+            ask(2, "/data2");
+            cluster.await(() -> futures(2).isEmpty());
+            broker.openFreely();
+
+            cluster.loop.advance(count * 55_000L);
+            assertThat(report.get().count()).isEqualTo(count);
+            assertThat(report.get().backingOff()).isTrue();
+            cluster.loop.advance(count * 10_000L);
+            assertThat(report.get().backingOff()).isFalse();
+        }
+
+        ask(2, "/data2");
+        cluster.await(() -> futures(2).isEmpty());
+
+        assertThat(directory(2)).isEqualTo("/data2");
+        assertThat(report.get()).isNull();
+        cluster.stopAll();
+    }
+
+    @Test
+    void threeFailuresInARowDropTheOtherMovesToThatDirectory() {
+        start(1);
+        TestBroker broker = cluster.broker(2);
+        List<PartitionId> ids = IntStream.range(0, 6)
+                .mapToObj(i -> new PartitionId(TestCluster.topicId("many"), i))
+                .toList();
+        ids.forEach(id -> broker.replicas().directories().wish(id, broker.directory("/data")));
+        cluster.createTopic("many", ids.size());
+        broker.holdDisk();
+        ids.forEach(id -> broker.moves().ask(id, broker.directory("/data2")));
+        assertThat(futures(2)).hasSameSizeAs(ids);
+
+        broker.openAtMost(0);
+        cluster.await(() -> futures(2).isEmpty());
+
+        assertThat(broker.moves().failures().of(broker.directory("/data2")).count())
+                .isEqualTo(3);
+        broker.openFreely();
         cluster.stopAll();
     }
 

@@ -8,15 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.StopReason;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.AlterConfigsResponse;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DeleteTopicsRequest;
+import io.flotilla.wire.message.DeleteTopicsResponse;
 import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.DescribeBalanceResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
@@ -91,6 +96,60 @@ class BalancerTest {
     }
 
     @Test
+    void deletingTopicsMovesOtherLeadersOnlyOnceTheImbalanceHasLasted() {
+        cluster.start(3);
+        IntStream.range(0, 9).forEach(i -> create("topic" + i, 1));
+        cluster.run(15_000);
+        DeleteTopicsRequest delete = DeleteTopicsRequest.builder()
+                .topicNames(image().topics().stream()
+                        .filter(topic -> topic.replicas().get(0).get(0) == 1)
+                        .map(TopicInfo::name)
+                        .toList())
+                .timeoutMs(5_000)
+                .build();
+        cluster.await(cluster.call(contact, delete, 5, DeleteTopicsResponse.class, response -> response));
+
+        runMinutes(4);
+        assertThat(List.of(leaders(1), leaders(2), leaders(3))).containsExactly(0L, 3L, 3L);
+
+        runMinutes(1);
+        cluster.runUntil(() -> leaders(1) == 2);
+    }
+
+    @Test
+    void aCordonedBrokerGetsOnlyReplicasThatAnAssignmentNames() {
+        cluster.start(4);
+        // The balancer's last survey of the disks predates the cordon.
+        cluster.run(20_000);
+        cordon(1, "*");
+        create("orders", 8);
+        createOn("pinned", List.of(1, 2, 3));
+        cluster.run(25_000);
+        assertThat(replicas(1)).isOne();
+
+        cordon(2, "*");
+        assertThat(tryToCreate(topic("refused", 1))).isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR.code());
+        create("__consumer_offsets", 1);
+
+        cordon(1, "");
+        cordon(2, "");
+        cluster.runUntil(() -> replicas(1) >= 7);
+    }
+
+    private void cordon(int broker, String directories) {
+        var setting = new AlterConfigsRequest.Config("cordoned.log.dirs", directories);
+        var resource =
+                new AlterConfigsRequest.Resource(ConfigResource.BROKER, Integer.toString(broker), List.of(setting));
+        cluster.ask(
+                new AlterConfigsRequest(List.of(resource), false), AlterConfigsResponse.class, response -> (short) 0);
+        cluster.runUntil(() -> image().featureSupport(broker).isCordoned() == !directories.isEmpty());
+    }
+
+    private void runMinutes(int minutes) {
+        IntStream.range(0, 3 * minutes).forEach(i -> cluster.run(20_000));
+    }
+
+    @Test
     void aBrokerThatIsGoneLosesItsReplicasAndItsVote() {
         cluster = new CalmCluster(Map.of("replica.rebuild.delay.ms", "15000"));
         cluster.start(4);
@@ -141,6 +200,8 @@ class BalancerTest {
 
         cluster.broker(broker).start();
         set(broker, ACTIVE);
+        cluster.runUntil(() -> leaders(broker) == 2);
+        runMinutes(5);
         cluster.runUntil(() -> leaders(broker) == 4);
     }
 
@@ -243,11 +304,15 @@ class BalancerTest {
     }
 
     private void create(String topic, int partitions) {
-        create(CreateTopicsRequest.Topic.builder()
-                .name(topic)
+        create(topic(topic, partitions));
+    }
+
+    private static CreateTopicsRequest.Topic topic(String name, int partitions) {
+        return CreateTopicsRequest.Topic.builder()
+                .name(name)
                 .numPartitions(partitions)
                 .replicationFactor((short) 3)
-                .build());
+                .build();
     }
 
     private void createOn(String topic, List<Integer> replicas) {
@@ -260,14 +325,18 @@ class BalancerTest {
     }
 
     private void create(CreateTopicsRequest.Topic topic) {
+        assertThat(tryToCreate(topic)).isZero();
+        cluster.runUntil(() -> image().topic(topic.name()) != null);
+    }
+
+    private short tryToCreate(CreateTopicsRequest.Topic topic) {
         CreateTopicsRequest request = CreateTopicsRequest.builder()
                 .topics(List.of(topic))
                 .timeoutMs(5_000)
                 .build();
         CreateTopicsResponse response =
                 cluster.await(cluster.call(contact, request, 7, CreateTopicsResponse.class, r -> r));
-        assertThat(response.topics().get(0).errorCode()).isZero();
-        cluster.runUntil(() -> image().topic(topic.name()) != null);
+        return response.topics().get(0).errorCode();
     }
 
     private SetBrokerStateResponse set(int broker, BrokerState state) {

@@ -35,7 +35,7 @@ class ActionListTest {
             # They delete only the topics that they made.
             cluster test, warm-up
             # They remove a replica only once the others have its records.
-            cluster rebalance, cluster replicate, broker decommission, broker maintenance, partition move
+            cluster rebalance, cluster replicate, broker decommission, broker maintenance, broker empty-dir, partition move
             # They start or stop work. A promotion waits until nothing is missing, and a deleted link leaves its topics.
             start, cluster stop, group resume, mirror pause, mirror resume, mirror promote, mirror delete, mirror end-trial
             # They change no record and no offset.

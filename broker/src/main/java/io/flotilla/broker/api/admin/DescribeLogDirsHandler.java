@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.api.admin.LogDirs.LogDir;
+import io.flotilla.broker.logdir.MoveFailures;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -52,7 +53,14 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
                     .logDir(dir.path())
                     .totalBytes(dir.totalBytes())
                     .usableBytes(dir.usableBytes())
+                    .isCordoned(dir.cordoned())
                     .topics(topics(dir));
+            MoveFailures.Report failures = dir.moveFailures();
+            if (includeLoad && failures != null) {
+                result.failedMoves(failures.count())
+                        .moveFailure(failures.cause())
+                        .isBackingOff(failures.backingOff());
+            }
             DiskLoad load = dir.load();
             if (includeLoad && load != null) {
                 result.isSlow(dir.slow())

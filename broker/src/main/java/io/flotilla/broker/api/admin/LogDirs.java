@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.logdir.MoveFailures;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.wire.frame.ErrorCode;
@@ -27,6 +28,8 @@ public interface LogDirs {
      * @param load null if it does not work
      * @param slow whether it is much slower than the other brokers' disks
      * @param device identifies its file system; 0 if that is unknown
+     * @param cordoned whether {@code cordoned.log.dirs} names it
+     * @param moveFailures null unless moves to it have failed lately
      */
     record LogDir(
             ErrorCode error,
@@ -36,7 +39,9 @@ public interface LogDirs {
             List<ReplicaSize> replicas,
             @Nullable DiskLoad load,
             boolean slow,
-            long device) {
+            long device,
+            boolean cordoned,
+            MoveFailures.@Nullable Report moveFailures) {
         /** What the protocol has for a space that is not known. */
         public static final long UNKNOWN_BYTES = -1;
     }

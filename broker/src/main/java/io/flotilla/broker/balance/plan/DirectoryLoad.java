@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param arrivingBytes what the moves in progress will still write to it
  * @param leavingBytes what they will free when they end
  * @param replicas those that it holds, and that no move takes away
+ * @param takesReplicas whether moves may bring it replicas
  */
 @NullMarked
 public record DirectoryLoad(
@@ -20,7 +21,8 @@ public record DirectoryLoad(
         long usedBytes,
         long arrivingBytes,
         long leavingBytes,
-        Set<PartitionId> replicas) {
+        Set<PartitionId> replicas,
+        boolean takesReplicas) {
     /** Whether it is short of space once the moves in progress have ended. */
     boolean isFull() {
         return usedBytes - totalBytes > leavingBytes - arrivingBytes;

@@ -14,6 +14,7 @@ import java.util.List;
  * @param bytes size of one replica
  * @param bytesPerSecond what producers append, averaged over minutes
  * @param preference the same for all partitions of a topic
+ * @param internal whether a coordinator must load it after each change of leader
  */
 public record PartitionLoad(
         PartitionId id,
@@ -24,7 +25,8 @@ public record PartitionLoad(
         boolean pinned,
         long bytes,
         long bytesPerSecond,
-        LeaderPreference preference) {
+        LeaderPreference preference,
+        boolean internal) {
     public boolean hasLeader() {
         return leader >= 0;
     }

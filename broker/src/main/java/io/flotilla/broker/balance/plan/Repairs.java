@@ -46,7 +46,9 @@ final class Repairs {
                         partition,
                         from,
                         gone ? Reason.BROKER_GONE : Reason.DECOMMISSION,
-                        to -> (!obeysCeiling || layout.space().fits(to, layout.size(partition)))
+                        to -> (obeysCeiling
+                                        ? layout.space().fits(to, layout.size(partition))
+                                        : layout.space().takesReplicas(to))
                                 && (mayShareRack || layout.rackmates(partition, to, from) == 0));
     }
 

@@ -24,8 +24,12 @@ final class ReplicaGoals {
     /** By broker, where in its partitions the next search starts, so that samples cover all of them. */
     private final int[] cursors;
 
-    ReplicaGoals(Layout layout) {
+    private final boolean sparesLeaders;
+
+    /** @param sparesLeaders whether followers move first to even out the counts */
+    ReplicaGoals(Layout layout, boolean sparesLeaders) {
         this.layout = layout;
+        this.sparesLeaders = sparesLeaders;
         this.cursors = new int[layout.brokers()];
     }
 
@@ -76,7 +80,8 @@ final class ReplicaGoals {
     }
 
     private boolean isBetter(int a, int b, int from, int to, long idealSize) {
-        int order = topicGap(a, from, to) - topicGap(b, from, to);
+        int order = sparesLeaders ? Boolean.compare(layout.preferred(b) == from, layout.preferred(a) == from) : 0;
+        order = order != 0 ? order : topicGap(a, from, to) - topicGap(b, from, to);
         return order != 0 ? order > 0 : Math.abs(layout.size(a) - idealSize) < Math.abs(layout.size(b) - idealSize);
     }
 

@@ -58,7 +58,7 @@ final class Space {
         }
 
         boolean fitsWithMargin(long bytes) {
-            return peakShare(bytes) <= ceiling - MARGIN;
+            return load.takesReplicas() && peakShare(bytes) <= ceiling - MARGIN;
         }
 
         /** By how much it passes the ceiling once all moves have ended. */
@@ -87,7 +87,12 @@ final class Space {
 
     /** Whether an available broker can take so many bytes and stay below the ceiling. */
     boolean fits(int broker, long bytes) {
-        return emptiest(broker, bytes).peakShare(bytes) <= ceiling;
+        return takesReplicas(broker) && emptiest(broker, bytes).peakShare(bytes) <= ceiling;
+    }
+
+    /** Whether an available broker has a directory that moves may use, however full it is. */
+    boolean takesReplicas(int broker) {
+        return emptiest(broker, 0).load.takesReplicas();
     }
 
     boolean fitsWithMargin(int broker, long bytes) {
@@ -99,12 +104,14 @@ final class Space {
         return directories(broker).isEmpty() || emptiest(broker, 0).finalShare(0) <= 1;
     }
 
-    /** The directory of an available broker that is least full with so many more bytes. */
+    /** The directory of an available broker that is least full with so many more bytes, among those that take replicas if any do. */
     Directory emptiest(int broker, long bytes) {
         List<Directory> all = directories(broker);
         Directory best = all.get(0);
         for (int i = 1; i < all.size(); i++) {
-            best = all.get(i).peakShare(bytes) < best.peakShare(bytes) ? all.get(i) : best;
+            Directory next = all.get(i);
+            int order = Boolean.compare(best.load.takesReplicas(), next.load.takesReplicas());
+            best = order < 0 || (order == 0 && next.peakShare(bytes) < best.peakShare(bytes)) ? next : best;
         }
         return best;
     }

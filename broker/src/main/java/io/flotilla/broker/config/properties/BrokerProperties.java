@@ -114,6 +114,20 @@ public final class BrokerProperties {
             .byDefault("data/broker")
             .doc("The directory for all data, used while `log.dirs` is unset. Relative to the working directory.");
 
+    public static final Property<List<String>> CORDONED_LOG_DIRS = DIRECTORIES
+            .parsed(
+                    "cordoned.log.dirs",
+                    ValueType.LIST,
+                    "a comma-separated list of directories, or *",
+                    text -> Parsers.items(text).stream()
+                            .filter(item -> !item.isEmpty())
+                            .toList())
+            .byDefault("")
+            .changeable()
+            .doc(
+                    "The log directories that get no new replicas, or `*` for all. Their replicas stay. A broker whose directories are all"
+                            + " cordoned gets no new partitions, unless an assignment names it or a mirror or an internal topic needs it.");
+
     public static final Property<Integer> NUM_NETWORK_THREADS = DIRECTORIES
             .integer("num.network.threads")
             .range(0, 256)

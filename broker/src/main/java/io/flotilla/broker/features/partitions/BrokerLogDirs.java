@@ -93,7 +93,9 @@ final class BrokerLogDirs implements LogDirs {
                 sizes,
                 directory.load(),
                 isSlow.test(directory),
-                directory.device())));
+                directory.device(),
+                directories.isCordoned(directory),
+                moves.failures().of(directory))));
         directories
                 .broken()
                 .forEach(path -> described.add(new LogDir(
@@ -104,7 +106,9 @@ final class BrokerLogDirs implements LogDirs {
                         List.of(),
                         null,
                         false,
-                        0)));
+                        0,
+                        false,
+                        null)));
         return described;
     }
 

@@ -4,10 +4,12 @@ import io.flotilla.broker.api.admin.AlterReplicaLogDirsHandler;
 import io.flotilla.broker.api.admin.DescribeLogDirsHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.fitness.Reason;
+import io.flotilla.broker.lifecycle.Cordon;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.memory.Lease;
@@ -18,16 +20,20 @@ import io.flotilla.broker.objectstore.api.DescribeTopicSizesHandler;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.flush.DiskLoad;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Log directories: their free space and health, and moves of replicas between them. */
 @NullMarked
 public final class LogDirComponent implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(LogDirComponent.class);
     private static final long UPKEEP_INTERVAL_MS = 1_000;
 
     private final BrokerParts parts;
@@ -38,10 +44,12 @@ public final class LogDirComponent implements Component {
     private final MemoryPool cachePool;
     private final Lease cached;
     private boolean metadataLoaded;
+    private Cordon loggedCordon = Cordon.NONE;
 
     public LogDirComponent(BrokerParts parts) {
         this.parts = parts;
         this.directories = parts.directories();
+        directories.followCordon(this::cordon);
         this.blocking = parts.environment().scheduler().blocking();
         this.moves = new ReplicaMoves(
                 parts.replicas(),
@@ -86,6 +94,24 @@ public final class LogDirComponent implements Component {
                 DiskLoad::saturatedShare);
     }
 
+    private Cordon cordon() {
+        return new Cordon(parts.layers(parts.metadata().image()).value(BrokerProperties.CORDONED_LOG_DIRS));
+    }
+
+    /** An unknown entry is no error: the setting outlives a directory that has left {@code log.dirs}. */
+    private void warnOfUnknownCordons() {
+        Cordon cordon = cordon();
+        if (!cordon.equals(loggedCordon)) {
+            loggedCordon = cordon;
+            List<Path> known = parts.config().logDirs();
+            cordon.unknown(known)
+                    .forEach(entry -> LOG.warn(
+                            "cordoned.log.dirs names {}, which is none of this broker's log directories {}; correct or remove it",
+                            entry,
+                            known));
+        }
+    }
+
     private boolean isSlow(LogDirectory directory) {
         return parts.fitness().verdict().in(directory).has(Reason.DISK_SLOW);
     }
@@ -121,6 +147,7 @@ public final class LogDirComponent implements Component {
         directories.startUpkeep(minFreeBytes, formatVersion);
         parts.counters().tick(metadataLoaded ? parts.metadata().image().offset() : -1);
         sizeCaches();
+        warnOfUnknownCordons();
     }
 
     /** Divides the pool among the directories. Other pools count the batches that are not written yet. */

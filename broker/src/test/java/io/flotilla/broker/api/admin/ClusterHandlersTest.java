@@ -119,7 +119,7 @@ class ClusterHandlersTest {
                 new ReplicaSize(new PartitionId(topic.id(), 0), 50, 0, false),
                 new ReplicaSize(new PartitionId(topic.id(), 2), 60, 7, true));
         private final LogDir fenced =
-                new LogDir(ErrorCode.KAFKA_STORAGE_ERROR, "/data/b", -1, -1, List.of(), null, false, 0);
+                new LogDir(ErrorCode.KAFKA_STORAGE_ERROR, "/data/b", -1, -1, List.of(), null, false, 0, false, null);
         private final DescribeLogDirsHandler handler = new DescribeLogDirsHandler(
                 asked -> CompletableFuture.completedFuture(List.of(healthy(asked), fenced)), cluster.metadata);
 
@@ -127,7 +127,7 @@ class ClusterHandlersTest {
             List<ReplicaSize> described = replicas.stream()
                     .filter(replica -> asked == null || asked.contains(replica.partition()))
                     .toList();
-            return new LogDir(ErrorCode.NONE, "/data/a", 1000, 400, described, null, false, 0);
+            return new LogDir(ErrorCode.NONE, "/data/a", 1000, 400, described, null, false, 0, false, null);
         }
 
         @Test

@@ -169,7 +169,7 @@ class CeilingPropertyTest {
 
         /** Starts a plan's moves, and ends some of all that are in progress. Returns whether there were any. */
         boolean round() {
-            Plan plan = Planner.plan(load(), new Planner.Scope(true, 5 * brokers.size() - copies.size(), 0));
+            Plan plan = Planner.plan(load(), new Planner.Scope(true, 5 * brokers.size() - copies.size(), 0, true));
             Map<List<Object>, Disk> chosen = new HashMap<>();
             for (Plan.Placement placement : plan.placements()) {
                 Disk disk = brokers.get(placement.brokerId()).disks.get(Integer.parseInt(placement.path()));
@@ -248,14 +248,29 @@ class CeilingPropertyTest {
                     p.replicas().stream().filter(id -> !brokers.get(id).gone).toList();
             int leader = alive.size() < 2 || moving ? -1 : alive.get(0);
             return new PartitionLoad(
-                    p.id(), p.replicas(), leader, alive, moving, false, p.bytes(), p.bytesPerSecond(), p.preference());
+                    p.id(),
+                    p.replicas(),
+                    leader,
+                    alive,
+                    moving,
+                    false,
+                    p.bytes(),
+                    p.bytesPerSecond(),
+                    p.preference(),
+                    false);
         }
 
         private static BrokerLoad load(Broker broker) {
             List<DirectoryLoad> directories = new ArrayList<>();
             for (Disk disk : broker.gone ? List.<Disk>of() : broker.disks) {
                 directories.add(new DirectoryLoad(
-                        "" + directories.size(), disk.total, disk.used, disk.arriving, disk.leaving, disk.replicas));
+                        "" + directories.size(),
+                        disk.total,
+                        disk.used,
+                        disk.arriving,
+                        disk.leaving,
+                        disk.replicas,
+                        true));
             }
             return new BrokerLoad(broker.id, broker.rack, broker.state, broker.gone, directories);
         }

@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
 final class Clusters {
     static final long GIB = 1L << 30;
     static final long DISK = 100_000 * GIB;
-    static final Planner.Scope EVERYTHING = new Planner.Scope(true, Integer.MAX_VALUE, 0);
+    static final Planner.Scope EVERYTHING = new Planner.Scope(true, Integer.MAX_VALUE, 0, true);
 
     private static final List<String> PREFERENCES =
             List.of("none", "racks:rack0,rack1", "ordered_racks:rack2,rack0", "racks:rack1");
@@ -30,7 +30,7 @@ final class Clusters {
 
     /** A broker with one log directory, or with none if {@code totalBytes} is 0. */
     static BrokerLoad broker(int id, String rack, BrokerState state, boolean gone, long spareBytes, long totalBytes) {
-        DirectoryLoad directory = new DirectoryLoad("/data", totalBytes, totalBytes - spareBytes, 0, 0, Set.of());
+        DirectoryLoad directory = new DirectoryLoad("/data", totalBytes, totalBytes - spareBytes, 0, 0, Set.of(), true);
         return new BrokerLoad(id, rack, state, gone, totalBytes == 0 ? List.of() : List.of(directory));
     }
 
@@ -64,7 +64,8 @@ final class Clusters {
                 pinned,
                 bytes,
                 rate,
-                LeaderPreference.NONE);
+                LeaderPreference.NONE,
+                false);
     }
 
     static PartitionLoad preferring(PartitionLoad p, String preference) {
@@ -77,7 +78,8 @@ final class Clusters {
                 p.pinned(),
                 p.bytes(),
                 p.bytesPerSecond(),
-                LeaderPreference.parse(preference));
+                LeaderPreference.parse(preference),
+                false);
     }
 
     /** One topic with three replicas, in turn on the first {@code brokers} brokers. */
@@ -158,7 +160,8 @@ final class Clusters {
                 old.pinned(),
                 old.bytes(),
                 old.bytesPerSecond(),
-                old.preference());
+                old.preference(),
+                false);
     }
 
     /** For each broker, the sum of a weight over its replicas. */

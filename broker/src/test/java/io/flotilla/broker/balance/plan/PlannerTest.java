@@ -47,7 +47,7 @@ class PlannerTest {
             Plan plan;
             int rounds = 0;
             do {
-                plan = Planner.plan(cluster, new Planner.Scope(true, 5, 0));
+                plan = Planner.plan(cluster, new Planner.Scope(true, 5, 0, true));
                 cluster = after(cluster, plan);
                 assertThat(++rounds)
                         .as("seed %d", seed)
@@ -144,7 +144,7 @@ class PlannerTest {
     void leavesAPartitionWithALaggingReplicaAloneUnlessABrokerIsGone() {
         List<PartitionLoad> partitions = roundRobin(1, 9, 3, 0).stream()
                 .map(p -> new PartitionLoad(
-                        p.id(), p.replicas(), 0, List.of(0, 1), false, false, 0, 0, LeaderPreference.NONE))
+                        p.id(), p.replicas(), 0, List.of(0, 1), false, false, 0, 0, LeaderPreference.NONE, false))
                 .toList();
         List<BrokerLoad> brokers = brokers(4, 1);
         assertThat(plan(Clusters.cluster(brokers, partitions)).moves()).isEmpty();
@@ -177,13 +177,22 @@ class PlannerTest {
         partitions.set(
                 9,
                 new PartitionLoad(
-                        lagging.id(), lagging.replicas(), 2, List.of(1, 2), false, false, 0, 0, LeaderPreference.NONE));
+                        lagging.id(),
+                        lagging.replicas(),
+                        2,
+                        List.of(1, 2),
+                        false,
+                        false,
+                        0,
+                        0,
+                        LeaderPreference.NONE,
+                        false));
         ClusterLoad cluster = Clusters.cluster(brokers(3, 1), partitions);
 
-        assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 20)).transfers())
+        assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 20, true)).transfers())
                 .extracting(Transfer::to)
                 .containsExactly(0, 0, 0);
-        assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 100)).transfers())
+        assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 100, true)).transfers())
                 .isEmpty();
     }
 
@@ -247,7 +256,7 @@ class PlannerTest {
         long start = cpuNanos();
         Plan plan = plan(cluster);
         long planned = cpuNanos();
-        Plan next = Planner.plan(cluster, new Planner.Scope(true, 20, 0));
+        Plan next = Planner.plan(cluster, new Planner.Scope(true, 20, 0, true));
         System.out.printf(
                 "All %d moves in %d ms, the next %d in %d ms%n",
                 plan.moves().size(),

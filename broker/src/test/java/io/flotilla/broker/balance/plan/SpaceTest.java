@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The disk ceiling, and brokers without a rack. */
 class SpaceTest {
-    private static final Planner.Scope ROUND = new Planner.Scope(true, 100, 0);
+    private static final Planner.Scope ROUND = new Planner.Scope(true, 100, 0, true);
 
     /** Broker 0 is gone, and only broker 3 can take its ten replicas of 1 GiB. */
     private static ClusterLoad repairInto(int ceilingPercent, DirectoryLoad... directories) {
@@ -31,7 +31,7 @@ class SpaceTest {
 
     private static DirectoryLoad directory(String path, double usedGib, long arrivingGib, long leavingGib) {
         return new DirectoryLoad(
-                path, 100 * GIB, (long) (usedGib * GIB), arrivingGib * GIB, leavingGib * GIB, Set.of());
+                path, 100 * GIB, (long) (usedGib * GIB), arrivingGib * GIB, leavingGib * GIB, Set.of(), true);
     }
 
     private static int copies(ClusterLoad cluster) {
@@ -100,14 +100,42 @@ class SpaceTest {
     }
 
     private static List<Plan.Placement> localMovesAt(long usedGib) {
+        return localMovesAt(usedGib, directory("/new", 0, 0, 0));
+    }
+
+    private static List<Plan.Placement> localMovesAt(long usedGib, DirectoryLoad other) {
         List<PartitionLoad> partitions = IntStream.range(0, 8)
                 .mapToObj(i -> partition(1, i, List.of(0), 10 * GIB, 0, true))
                 .toList();
         Set<PartitionId> ids = partitions.stream().map(PartitionLoad::id).collect(Collectors.toSet());
         List<DirectoryLoad> directories =
-                List.of(new DirectoryLoad("/old", 100 * GIB, usedGib * GIB, 0, 0, ids), directory("/new", 0, 0, 0));
+                List.of(new DirectoryLoad("/old", 100 * GIB, usedGib * GIB, 0, 0, ids, true), other);
         return Planner.plan(cluster(List.of(new BrokerLoad(0, "", ACTIVE, false, directories)), partitions), ROUND)
                 .localMoves();
+    }
+
+    @Test
+    void aCordonedDirectoryGetsNoReplicas() {
+        DirectoryLoad cordoned = new DirectoryLoad("/cordoned", 100 * GIB, 0, 0, 0, Set.of(), false);
+
+        assertThat(Planner.plan(repairInto(85, cordoned, directory("/b", 50, 0, 0)), ROUND)
+                        .placements())
+                .hasSize(10)
+                .allMatch(placement -> placement.path().equals("/b"));
+        assertThat(copies(repairInto(85, cordoned, directory("/b", 85, 0, 0)))).isZero();
+        assertThat(copies(repairInto(85, cordoned))).isZero();
+        assertThat(Shortfalls.of(repairInto(85, cordoned))).isEmpty();
+        assertThat(localMovesAt(88, cordoned)).isEmpty();
+    }
+
+    @Test
+    void aCordonAloneMovesNothing() {
+        List<PartitionLoad> partitions = roundRobin(1, 12, 4, GIB);
+        List<BrokerLoad> brokers = brokers(4, 1);
+        DirectoryLoad cordoned = new DirectoryLoad("/cordoned", 100 * GIB, 9 * GIB, 0, 0, Set.of(), false);
+        brokers.set(0, new BrokerLoad(0, "rack0", ACTIVE, false, List.of(cordoned)));
+
+        assertThat(Planner.plan(cluster(brokers, partitions), ROUND).moves()).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Balancing;
+import io.flotilla.client.admin.DirectoryDrain;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.BrokerState;
 import java.io.PrintWriter;
@@ -25,16 +26,19 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(
         name = "broker",
-        description = "List brokers, remove one, or put one into maintenance.",
+        description = "List brokers, remove one, put one into maintenance, or empty one of its disks.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = DecommissionCommand.class)
 public final class BrokerCommand implements Runnable {
+    private static final long POLL_MS = 1_000;
+
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Say what to do: list, decommission or maintenance.");
+        throw new ParameterException(
+                spec.commandLine(), "Say what to do: list, decommission, maintenance or empty-dir.");
     }
 
     @Command(name = "list", description = "List the brokers with their state, replicas, leaders and disk space.")
@@ -118,6 +122,31 @@ public final class BrokerCommand implements Runnable {
             } else {
                 out().println("Broker " + id + " is active again; its leaders will return.");
             }
+        }
+    }
+
+    @Command(
+            name = "empty-dir",
+            description = {
+                "Move all replicas of a cordoned log directory to the broker's other directories, and wait.",
+                "The partitions stay available. If you interrupt the command, the moves continue."
+            })
+    void emptyDirectory(
+            @Mixin BootstrapOption cluster,
+            @Parameters(index = "0", paramLabel = "ID", description = "The broker.") int id,
+            @Parameters(index = "1", paramLabel = "DIRECTORY", description = "The absolute path on the broker.")
+                    String path) {
+        try (KafkaClient client = cluster.connect()) {
+            DirectoryDrain drain = new DirectoryDrain(client, id, path.replaceFirst("(?<=.)/$", ""));
+            int reported = 0;
+            for (int left = drain.start(); left > 0; left = drain.remaining()) {
+                if (left != reported) {
+                    spec.commandLine().getErr().println(Amounts.count(left, "replica") + " left to move");
+                    reported = left;
+                }
+                KafkaClient.pause(POLL_MS);
+            }
+            out().println("Log directory " + path + " of broker " + id + " holds no replica of a topic.");
         }
     }
 

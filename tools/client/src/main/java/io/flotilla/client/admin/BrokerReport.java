@@ -103,7 +103,9 @@ final class BrokerReport {
                         dir.isSlow(),
                         dir.totalBytes(),
                         dir.usableBytes(),
-                        DiskForecast.of(dir.logDir(), status.disks())))
+                        DiskForecast.of(dir.logDir(), status.disks()),
+                        dir.failedMoves(),
+                        dir.moveFailure()))
                 .toList();
     }
 }

@@ -77,9 +77,21 @@ public record ClusterState(
         }
     }
 
-    /** A log directory. The sizes are those of its file system, in bytes, and -1 if unknown. */
+    /**
+     * A log directory. The sizes are those of its file system, in bytes, and -1 if unknown.
+     *
+     * @param failedMoves how many recent moves of replicas to it have failed in a row
+     * @param moveFailure why the last of them failed
+     */
     public record Disk(
-            String path, boolean failed, boolean slow, long totalBytes, long freeBytes, DiskForecast forecast) {}
+            String path,
+            boolean failed,
+            boolean slow,
+            long totalBytes,
+            long freeBytes,
+            DiskForecast forecast,
+            int failedMoves,
+            String moveFailure) {}
 
     /**
      * A Raft group. The lists hold broker ids.

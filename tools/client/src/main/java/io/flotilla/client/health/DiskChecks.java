@@ -37,6 +37,18 @@ final class DiskChecks {
                         Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
     }
 
+    static Stream<Finding> failingMoves(ClusterState cluster) {
+        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
+                .filter(disk -> disk.failedMoves() > 0)
+                .map(disk -> new Finding(
+                        Kind.DISK_MOVE_FAILING,
+                        "%s cannot take replicas: %s to it failed, the last with %s"
+                                .formatted(
+                                        name(broker, disk),
+                                        Amounts.count(disk.failedMoves(), "move"),
+                                        disk.moveFailure()))));
+    }
+
     /** One finding for each broker that is down, and one for all that run. A decommission reports its own shortage as a blocker. */
     static Stream<Finding> repairs(ClusterState cluster) {
         List<Balancing.Broker> lacking = cluster.balance().stream()

@@ -51,6 +51,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "To undo a restore, put all original volumes back. `flotilla partition recover --all` shows both histories; see docs/operate/undo-restore.md."),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
+        DISK_MOVE_FAILING(
+                Severity.WARNING,
+                "Check its space and inodes with `df` and `df -i`, or name it in cordoned.log.dirs. The balancer retries with a growing delay."),
         DISK_SLOW(
                 Severity.WARNING, "Other brokers lead until it keeps up. Check the volume's limits and burst credits."),
         CLEANUP_PAUSED(

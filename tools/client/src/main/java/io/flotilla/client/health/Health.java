@@ -23,6 +23,7 @@ public record Health(List<Finding> findings) {
             BrokerChecks::fitness,
             BrokerChecks::clocks,
             DiskChecks::disks,
+            DiskChecks::failingMoves,
             DiskChecks::repairs,
             DiskChecks::strayLogs,
             DiskChecks::topicRules,
