@@ -37,6 +37,7 @@ response
   withoutAcls        []string      # in words for the operator
   withoutState       []string      # likewise
   skippedWork        []string      # likewise: why applications may skip input whose output is lost
+  progress           string tag 30 # as in RestoreTopic
 
 # Records that a restore of all topics of a backup has run to its end.
 api 32142 FinishRestore versions 0 flexible 0+ forCommands onController

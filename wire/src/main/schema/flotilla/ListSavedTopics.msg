@@ -26,3 +26,4 @@ response
     topics         int32
   formatVersion    int32 tag 1     # this cluster's; 0 from a release before version 5
   limited          bool  tag 21    # the sender lacks ALTER on the cluster
+  progress         string tag 30   # as in RestoreTopic

@@ -29,6 +29,7 @@ response
     saved            bool          # its records too
   leftOut            []string      # what no restore brings back
   problems           []string
+  progress           string tag 30 # as in RestoreTopic
 
 # Merges another cluster's saved schemas into the registry, and reserves the ids that it may have given since. Since format version 5.
 # Any broker answers. Needs ALTER on the cluster. POLICY_VIOLATION if an id names two schemas.

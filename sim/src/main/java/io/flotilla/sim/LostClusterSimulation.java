@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.Superseded;
@@ -10,6 +11,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.BucketOwner.Setting;
 import io.flotilla.sim.RestorePlan.Store;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.ledger.Ledger;
@@ -28,6 +30,7 @@ import io.flotilla.wire.message.SavedOffsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
@@ -43,17 +46,26 @@ public final class LostClusterSimulation {
      *
      * @param oldFormat whether the store's lists and offsets lose what format version 8 added, before the restore
      */
-    public record Plan(int brokers, Store store, boolean oldFormat) {
+    public record Plan(int brokers, Store store, boolean oldFormat, Set<Setting> bucket) {
+        public Plan(int brokers, Store store, boolean oldFormat) {
+            this(brokers, store, oldFormat, Set.of());
+        }
+
         public static Plan draw(long seed) {
             RandomGenerator random = new SplittableRandom(~seed);
             return new Plan(
                     random.nextBoolean() ? 1 : 3,
                     random.nextBoolean() ? Store.TIERS : Store.BACKUPS,
-                    random.nextInt(4) == 0);
+                    random.nextInt(4) == 0,
+                    Setting.draw(random));
         }
     }
 
-    /** @param warned whether a restore warned that the offsets may have passed aborted output */
+    /**
+     * How a seed ended.
+     *
+     * @param warned whether a restore warned that the offsets may have passed aborted output
+     */
     public record Outcome(SimResult result, boolean warned) {}
 
     private final SimWorld world;
@@ -61,6 +73,7 @@ public final class LostClusterSimulation {
     private final Plan plan;
     private final SimCluster cluster;
     private final SimObjectStore store;
+    private final BucketOwner owner;
     private final RestoreOperator operator;
     private final Ledger ledger;
     private final Ledger.Target target;
@@ -78,6 +91,7 @@ public final class LostClusterSimulation {
         properties.put("remote.storage.object.bytes", random.nextBoolean() ? "2048" : "65536");
         this.cluster = new SimCluster(plan.brokers(), 1, world, network, new Oracle(world), variant, true, properties);
         this.store = cluster.objectStore();
+        this.owner = new BucketOwner(world, random, store, plan.bucket());
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
         this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
@@ -96,9 +110,12 @@ public final class LostClusterSimulation {
 
     private void play() {
         world.keepBusy();
+        owner.configure();
         operator.setUp(plan.brokers(), RestorePlan.topicSettings(plan.store()));
         startClients();
         operator.pass(1_500);
+        owner.archiveSoon();
+        owner.expireCredentialsSoon();
         long saved = ledger.mark();
         operator.pass(1_000); // The markers of the transactions so far are written.
         awaitSaved();
@@ -153,11 +170,13 @@ public final class LostClusterSimulation {
         cluster.running().forEach(SimBroker::kill);
         ledger.stop();
         store.heal();
+        owner.rehydrate();
         operator.await(() -> !store.hasLateChanges(), "the store does not come to rest");
         if (plan.oldFormat()) {
             saveInOldFormat(image);
         }
         emptyDisks.forEach((broker, empty) -> broker.disk().restore(empty.copy()));
+        owner.expireCredentialsSoon();
         operator.heal();
         warned |=
                 operator.restoreFromStore(image).stream().anyMatch(RestoreTopicResponse.Partition::abortsPassedOutput);
@@ -166,6 +185,7 @@ public final class LostClusterSimulation {
 
     /** Lets the partitions' saved logs end at different moments. */
     private void disturb() {
+        owner.expireCredentialsSoon();
         switch (random.nextInt(4)) {
             case 0 -> store.slowDown(random.nextInt(50, 300) * SimWorld.MILLIS);
             case 1 -> store.fail(0.2);
@@ -188,11 +208,11 @@ public final class LostClusterSimulation {
                 Origin origin = origin(image, partition);
                 backups.savePartition(origin, newest, backups.partition(origin));
             }
-            for (OffsetFolders.Folder folder :
-                    new OffsetFolders().readAll(objects, image.clusterId(), Superseded.NONE)) {
+            for (OffsetFolders.Folder folder : OffsetFolders.readAll(objects, image.clusterId(), Superseded.NONE)) {
                 SavedOffsets saved = folder.saved();
                 OffsetFolders.save(
                         objects,
+                        new FolderWriter(0),
                         folder.prefix(),
                         newest,
                         new SavedOffsets(saved.offsets(), saved.savedMs(), true, false));

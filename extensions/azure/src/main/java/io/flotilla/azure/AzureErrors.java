@@ -102,6 +102,9 @@ record AzureErrors(
             case "KeyBasedAuthenticationNotPermitted" -> "the account allows no keys; use an identity";
             case "BlobArchived", "BlobBeingRehydrated" ->
                 "the blob is in the archive tier; rehydrate it, and remove the lifecycle rule that moved it";
+            case "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold" ->
+                "an immutability policy or a legal hold protects the blob";
+            case "LeaseIdMissing" -> "another program holds a lease on the blob";
             case "InvalidUri", "ResourceNotFound" ->
                 "check that " + endpoint + " serves account " + container.account();
             case "InvalidHeaderValue" -> endpoint + " must support version 2026-02-06 of the Blob service";

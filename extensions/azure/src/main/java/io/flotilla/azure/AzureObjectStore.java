@@ -37,6 +37,7 @@ import reactor.util.retry.Retry;
 final class AzureObjectStore implements ObjectStore {
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int PARALLEL_DELETES = 8;
+    private static final int MAX_REFUSED_DELETES = 16;
     private static final int SLOWEST_BYTES_PER_SECOND = 512 << 10;
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes (?<start>\\d+)-.+/(?<size>\\d+)");
     private static final HttpHeaderName IS_HIERARCHICAL = HttpHeaderName.fromString("x-ms-is-hns-enabled");
@@ -194,19 +195,24 @@ final class AzureObjectStore implements ObjectStore {
 
     @Override
     public void delete(List<String> keys) throws ObjectStoreException {
-        await(Flux.fromIterable(keys).flatMap(this::delete, PARALLEL_DELETES).count());
+        // A lease or a hold on one blob must not keep the others, and an immutable container must not get a request for
+        // each.
+        List<ObjectStoreException> failures = await(Flux.fromIterable(keys)
+                .flatMap(this::failureToDelete, PARALLEL_DELETES)
+                .takeUntil(ObjectStoreException::isRetriable)
+                .take(MAX_REFUSED_DELETES)
+                .collectList());
+        if (!failures.isEmpty()) {
+            throw failures.get(failures.size() - 1);
+        }
     }
 
     /** Azure keeps a blob unless its snapshots go too. The SDK's {@code deleteIfExists} would also accept a missing container. */
-    private Mono<Void> delete(String key) {
-        return attempts(
-                        "delete " + key,
-                        0,
-                        blob(key)
-                                .deleteWithResponse(DeleteSnapshotsOptionType.INCLUDE, null)
-                                .then())
-                .onErrorComplete(
-                        failure -> failure instanceof ObjectStoreException known && known.kind() == Kind.NOT_FOUND);
+    private Mono<ObjectStoreException> failureToDelete(String key) {
+        return attempts("delete " + key, 0, blob(key).deleteWithResponse(DeleteSnapshotsOptionType.INCLUDE, null))
+                .then(Mono.<ObjectStoreException>empty())
+                .onErrorResume(ObjectStoreException.class, Mono::just)
+                .filter(failure -> failure.kind() != Kind.NOT_FOUND);
     }
 
     private BlobAsyncClient blob(String key) {

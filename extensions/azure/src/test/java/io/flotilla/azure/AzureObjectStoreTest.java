@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +56,7 @@ class AzureObjectStoreTest {
 
     private record Answer(int status, String body, Map<String, String> headers) {}
 
-    private record Request(String line, String md5, String body) {}
+    private record Request(String line, String md5, String snapshots, String body) {}
 
     private final Queue<Answer> script = new ConcurrentLinkedQueue<>();
     private final List<Request> requests = new CopyOnWriteArrayList<>();
@@ -93,6 +95,7 @@ class AzureObjectStoreTest {
                 exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath() + "?"
                         + exchange.getRequestURI().getQuery(),
                 exchange.getRequestHeaders().getFirst("Content-MD5"),
+                exchange.getRequestHeaders().getFirst("x-ms-delete-snapshots"),
                 new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
         Answer answer = Objects.requireNonNullElse(script.poll(), error(503, "ServerBusy"));
         if (answer.equals(NONE)) {
@@ -321,6 +324,25 @@ class AzureObjectStoreTest {
         answerWith(error(404, "BlobNotFound"), error(404, "ContainerNotFound"));
         store.delete(List.of("key"));
         assertFails(() -> store.delete(List.of("key")), Kind.REFUSED, "container logs does not exist");
+    }
+
+    @Test
+    void aDeletionTakesSnapshotsAlongAndPassesALockedBlob() {
+        answerWith(error(412, "LeaseIdMissing"));
+        script.addAll(Collections.nCopies(99, new Answer(202, "", Map.of())));
+        assertFails(() -> store.delete(keys(100)), Kind.REFUSED, "holds a lease");
+        assertThat(requests).hasSize(100).extracting(Request::snapshots).containsOnly("include");
+    }
+
+    @Test
+    void anImmutableContainerGetsFewDeletions() {
+        script.addAll(Collections.nCopies(1_000, error(409, "BlobImmutableDueToPolicy")));
+        assertFails(() -> store.delete(keys(1_000)), Kind.REFUSED, "immutability policy");
+        assertThat(requests).hasSizeLessThan(40);
+    }
+
+    private static List<String> keys(int count) {
+        return IntStream.range(0, count).mapToObj(number -> "key" + number).toList();
     }
 
     @Test

@@ -25,6 +25,7 @@ public final class SimBucket {
 
     private final Map<String, StorageClass> classes = new HashMap<>();
     private Predicate<String> isLocked = key -> false;
+    private boolean refusesOverwrites;
     private boolean keepsVersions;
     private int scanRows = Integer.MAX_VALUE;
     private boolean hasExpiredCredentials;
@@ -50,6 +51,11 @@ public final class SimBucket {
     /** Refuses to delete these objects, and no others. A request still deletes its other keys. */
     public void lock(Predicate<String> keys) {
         isLocked = keys;
+    }
+
+    /** Locked objects cannot be overwritten either, as under Azure's immutability policies. */
+    public void refuseOverwrites() {
+        refusesOverwrites = true;
     }
 
     public void unlock() {
@@ -92,6 +98,12 @@ public final class SimBucket {
     void checkCredentials() throws ObjectStoreException {
         if (hasExpiredCredentials) {
             throw new ObjectStoreException(Kind.REFUSED, "the credentials have expired");
+        }
+    }
+
+    void checkOverwrite(String key) throws ObjectStoreException {
+        if (refusesOverwrites && isLocked.test(key)) {
+            throw new ObjectStoreException(Kind.REFUSED, "an immutability policy protects " + key);
         }
     }
 

@@ -143,6 +143,8 @@ public final class SimObjectStore implements ObjectStore {
         bucket.checkCredentials();
         if (refusesPuts) {
             throw new ObjectStoreException(Kind.REFUSED, "quota exceeded");
+        } else if (objects.containsKey(key)) {
+            bucket.checkOverwrite(key);
         }
         byte[] bytes;
         try (InputStream in = content.open()) {

@@ -1,6 +1,7 @@
 package io.flotilla.sim.objectstore;
 
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.remote.EpochStart;
@@ -34,7 +35,7 @@ final class AgedBackup {
                 .build();
         Manifest manifest = new Manifest(offsets, 1, objects, List.of(new EpochStart(1, 0)), offsets, offsets);
         Backups backups = new Backups(store);
-        backups.saveTopic(origin.clusterId(), origin.topicId(), Revision.ONLY, topic);
+        backups.saveTopic(new FolderWriter(0), origin.clusterId(), origin.topicId(), Revision.ONLY, topic);
         backups.savePartition(origin, Revision.ONLY, new SavedPartition(0, manifest));
         return objects;
     }

@@ -2,6 +2,7 @@ package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.BucketOwner.Setting;
 import io.flotilla.sim.LostClusterSimulation;
 import io.flotilla.sim.LostClusterSimulation.Outcome;
 import io.flotilla.sim.LostClusterSimulation.Plan;
@@ -10,6 +11,7 @@ import io.flotilla.sim.Seeds;
 import io.flotilla.sim.SimOptions;
 import io.flotilla.sim.SimResult;
 import io.flotilla.sim.world.Variant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +64,16 @@ class LostClusterSimulationTest {
                 .mapToObj(seed -> play(seed, new Plan(1, store, false)).result())
                 .toList();
         assertThat(results).allMatch(SimResult::passed).anyMatch(result -> result.merges() > 0);
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @EnumSource(names = {"TIERS", "BACKUPS"})
+    void bothKindsRestoreWithAllSettingsOfABucket(Store store) {
+        assertThat(play(1, new Plan(3, store, false, EnumSet.allOf(Setting.class)))
+                        .result()
+                        .failure())
+                .isNull();
     }
 
     /** Prints each result at once, so that a long run shows its progress. */

@@ -3,6 +3,7 @@ package io.flotilla.sim.objectstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.PartitionLog;
@@ -62,6 +63,7 @@ class RestoredPartitionTest {
         Manifest manifest = new Manifest(40, 7, OBJECTS, List.of(new EpochStart(3, 0), new EpochStart(7, 10)), 20, 10);
         Backups backups = new Backups(store);
         backups.saveTopic(
+                new FolderWriter(0),
                 "lost",
                 SOURCE.topicId(),
                 Revision.ONLY,

@@ -71,7 +71,7 @@ class SavedOffsetsTest {
     }
 
     private List<Long> saved() {
-        return output.store.inspect(store -> new OffsetFolders().readAll(store, image().clusterId())).stream()
+        return output.store.inspect(store -> OffsetFolders.readAll(store, image().clusterId())).stream()
                 .flatMap(folder -> folder.saved().offsets().stream())
                 .flatMap(offset -> Stream.of(offset.offset(), offset.rewind()))
                 .toList();

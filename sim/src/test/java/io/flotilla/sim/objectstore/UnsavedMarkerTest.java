@@ -160,7 +160,7 @@ class UnsavedMarkerTest {
     private long safeOffset() {
         return store
                 .inspect(objects ->
-                        new OffsetFolders().readAll(objects, cluster.image(1).clusterId(), Superseded.NONE))
+                        OffsetFolders.readAll(objects, cluster.image(1).clusterId(), Superseded.NONE))
                 .stream()
                 .flatMap(folder -> folder.saved().offsets().stream())
                 .filter(offset -> offset.group().equals("group"))

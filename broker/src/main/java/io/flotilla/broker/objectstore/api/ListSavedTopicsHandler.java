@@ -3,8 +3,9 @@ package io.flotilla.broker.objectstore.api;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.Catalog;
-import io.flotilla.broker.objectstore.restore.RemoteCalls;
 import io.flotilla.broker.objectstore.restore.RestoreRights;
+import io.flotilla.broker.objectstore.restore.StoreJob;
+import io.flotilla.broker.objectstore.restore.StoreJobs;
 import io.flotilla.broker.objectstore.restore.TopicRescue;
 import io.flotilla.broker.objectstore.restore.TopicRestore;
 import io.flotilla.broker.request.Access;
@@ -17,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** ListSavedTopics (32070): what other clusters have saved in the object store, and this cluster's deleted topics. */
 public final class ListSavedTopicsHandler implements Handler<ListSavedTopicsRequest, ListSavedTopicsResponse> {
-    private final RemoteCalls store;
+    private final StoreJobs jobs;
     private final MetadataCache metadata;
 
-    public ListSavedTopicsHandler(RemoteCalls store, MetadataCache metadata) {
-        this.store = store;
+    public ListSavedTopicsHandler(StoreJobs jobs, MetadataCache metadata) {
+        this.jobs = jobs;
         this.metadata = metadata;
     }
 
@@ -33,14 +34,27 @@ public final class ListSavedTopicsHandler implements Handler<ListSavedTopicsRequ
     @Override
     public CompletableFuture<ListSavedTopicsResponse> handle(RequestContext context, ListSavedTopicsRequest request) {
         RestoreRights rights = new RestoreRights(context.permissions());
-        if (rights.isAdministrator()) {
-            return store.run(objects -> Catalog.read(objects, request.cursor()))
-                    .thenApply(page -> respond(page, request).build());
+        if (!rights.isAdministrator()) {
+            rights.requireAdministratorUnless(!request.name().isEmpty());
+            rights.requireSource(request.name());
         }
-        rights.requireAdministratorUnless(!request.name().isEmpty());
-        rights.requireSource(request.name());
-        return store.run(objects -> Catalog.named(objects, metadata.image(), request.name(), request.cursor()))
-                .thenApply(page -> respond(page, request).limited(true).build());
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> list(job, request, !rights.isAdministrator()),
+                (code, message, progress) -> ListSavedTopicsResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
+    }
+
+    private CompletableFuture<ListSavedTopicsResponse> list(
+            StoreJob job, ListSavedTopicsRequest request, boolean limited) {
+        return job.run(objects -> limited
+                        ? Catalog.named(objects, metadata.image(), request.name(), request.cursor())
+                        : Catalog.read(objects, request.cursor()))
+                .thenApply(page -> respond(page, request).limited(limited).build());
     }
 
     private ListSavedTopicsResponse.Builder respond(Catalog page, ListSavedTopicsRequest request) {

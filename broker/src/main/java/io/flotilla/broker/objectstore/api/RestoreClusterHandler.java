@@ -4,9 +4,10 @@ import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.Backups;
-import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.cluster.StateRestore;
-import io.flotilla.broker.objectstore.restore.RemoteCalls;
+import io.flotilla.broker.objectstore.restore.RecentOffsets;
+import io.flotilla.broker.objectstore.restore.StoreJob;
+import io.flotilla.broker.objectstore.restore.StoreJobs;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.message.RestoreClusterRequest;
@@ -16,19 +17,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** RestoreCluster (32074): adds the users, ACLs, quotas and settings that another cluster has saved in the object store. */
 public final class RestoreClusterHandler implements RestoreHandler<RestoreClusterRequest, RestoreClusterResponse> {
-    private final RemoteCalls store;
-    private final OffsetFolders offsets;
+    private final StoreJobs jobs;
+    private final RecentOffsets offsets;
     private final MetadataLeader controller;
     private final MetadataCache metadata;
     private final boolean readsGroups;
 
     public RestoreClusterHandler(
-            RemoteCalls store,
-            OffsetFolders offsets,
+            StoreJobs jobs,
+            RecentOffsets offsets,
             MetadataLeader controller,
             MetadataCache metadata,
             boolean readsGroups) {
-        this.store = store;
+        this.jobs = jobs;
         this.offsets = offsets;
         this.controller = controller;
         this.metadata = metadata;
@@ -37,7 +38,8 @@ public final class RestoreClusterHandler implements RestoreHandler<RestoreCluste
 
     @Override
     public List<Change> changes(RestoreClusterRequest request, RestoreClusterResponse response) {
-        return request.beforeTopics() || request.afterTopics()
+        return (request.beforeTopics() || request.afterTopics())
+                        && response.progress().isEmpty()
                 ? List.of(Change.ofCluster("restore the state of cluster " + request.clusterId(), response.errorCode()))
                 : List.of();
     }
@@ -46,11 +48,28 @@ public final class RestoreClusterHandler implements RestoreHandler<RestoreCluste
     public CompletableFuture<RestoreClusterResponse> handle(RequestContext context, RestoreClusterRequest request) {
         MetadataImage image = metadata.image();
         RestoreHandler.requireFormat(image);
-        return store.run(objects -> new StateRestore(
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> restore(job, request, image),
+                (code, message, progress) -> RestoreClusterResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
+    }
+
+    private CompletableFuture<RestoreClusterResponse> restore(
+            StoreJob job, RestoreClusterRequest request, MetadataImage image) {
+        if (!request.beforeTopics() && !request.afterTopics()) {
+            offsets.forget();
+        }
+        return offsets.read(job, request.clusterId(), request.supersededMs())
+                .thenCompose(folders -> job.run(objects -> new StateRestore(
                         new Backups(objects, request.supersededMs()).cluster(request.clusterId(), request.backupId()),
-                        offsets.readAll(objects, request.clusterId(), request.supersededMs()),
+                        folders,
                         image,
-                        readsGroups))
+                        readsGroups)))
                 .thenCompose(restore -> restore.run(controller, request));
     }
 }

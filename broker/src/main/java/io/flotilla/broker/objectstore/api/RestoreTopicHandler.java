@@ -6,7 +6,7 @@ import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.Identifiers;
-import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.restore.RecentOffsets;
 import io.flotilla.broker.objectstore.restore.RestoreRights;
 import io.flotilla.broker.objectstore.restore.StoreJobs;
 import io.flotilla.broker.objectstore.restore.TopicRestore;
@@ -23,7 +23,7 @@ import java.util.function.Function;
 /** RestoreTopic (32071): creates a topic from another cluster's backup, or undoes its deletion. */
 public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, RestoreTopicResponse> {
     private final StoreJobs jobs;
-    private final OffsetFolders offsets;
+    private final RecentOffsets offsets;
     private final MetadataLeader controller;
     private final MetadataCache metadata;
     private final Function<MetadataImage, ConfigLayers> layers;
@@ -31,7 +31,7 @@ public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, R
 
     public RestoreTopicHandler(
             StoreJobs jobs,
-            OffsetFolders offsets,
+            RecentOffsets offsets,
             MetadataLeader controller,
             MetadataCache metadata,
             Function<MetadataImage, ConfigLayers> layers,

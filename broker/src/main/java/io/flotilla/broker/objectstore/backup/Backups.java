@@ -23,6 +23,7 @@ public final class Backups {
 
     static final String CLUSTER = "-cluster.";
 
+    private final ObjectStore store;
     private final Folders folders;
     private final long supersededMs;
 
@@ -32,18 +33,27 @@ public final class Backups {
 
     /** Prefers the settings and the cluster's state that were {@link Superseded} at a time. */
     public Backups(ObjectStore store, long supersededMs) {
+        this.store = store;
         this.folders = new Folders(store);
         this.supersededMs = supersededMs;
     }
 
-    public void saveTopic(String clusterId, UUID topicId, Revision revision, SavedTopic topic)
+    public void saveTopic(FolderWriter writer, String clusterId, UUID topicId, Revision revision, SavedTopic topic)
             throws ObjectStoreException {
-        folders.save(topicFolder(clusterId, topicId), revision, out -> topic.write(out, Folders.VERSION));
+        writer.save(store, topicFolder(clusterId, topicId), revision, Folders.encodeMessage(topic));
     }
 
-    /** Makes a topic that is no longer tiered unknown to restores. */
-    public void forgetTopic(String clusterId, UUID topicId, Revision revision) throws ObjectStoreException {
-        folders.deleteBefore(topicFolder(clusterId, topicId), revision);
+    /** Makes a topic that is no longer tiered unknown to restores. Returns false if the store refuses that. */
+    public boolean forgetTopic(String clusterId, UUID topicId, Revision revision) throws ObjectStoreException {
+        try {
+            folders.deleteBefore(topicFolder(clusterId, topicId), revision);
+            return true;
+        } catch (ObjectStoreException e) {
+            if (e.isRetriable()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     public Optional<SavedTopic> topic(String clusterId, UUID topicId) throws IOException {
@@ -54,14 +64,13 @@ public final class Backups {
         return SavedTopic.read(in, Folders.VERSION);
     }
 
-    /** Returns false if the store has a later revision, which restores take instead. */
-    public boolean savePartition(Origin origin, Revision revision, SavedPartition partition)
-            throws ObjectStoreException {
-        return folders.save(manifestFolder(origin), revision, partition::write);
+    /** Saves a whole manifest once. A leader's {@link ListWriter} replaces it. */
+    public void savePartition(Origin origin, Revision revision, SavedPartition partition) throws ObjectStoreException {
+        folders.save(manifestFolder(origin), revision, partition::write);
     }
 
     public boolean hasManifest(Origin origin) throws ObjectStoreException {
-        return !folders.listAll(manifestFolder(origin)).isEmpty();
+        return !store.list(manifestFolder(origin), "").objects().isEmpty();
     }
 
     /** The newest state of a partition. One that was restored and has not saved since is still at its base. */
@@ -81,9 +90,10 @@ public final class Backups {
         return folders.newest(folder(origin, "base"), SavedPartition::read);
     }
 
-    public void saveCluster(String clusterId, UUID backupId, Revision revision, SavedCluster cluster)
+    public void saveCluster(
+            FolderWriter writer, String clusterId, UUID backupId, Revision revision, SavedCluster cluster)
             throws ObjectStoreException {
-        folders.saveMessage(clusterFolder(clusterId, backupId), revision, cluster);
+        writer.save(store, clusterFolder(clusterId, backupId), revision, Folders.encodeMessage(cluster));
     }
 
     /** Reads a cluster's state. Every cluster with a backup id saves that first, so a missing one counts as corrupt. */
@@ -96,7 +106,7 @@ public final class Backups {
     /** Passes each intact superseded state with its time, oldest first. */
     public void supersededClusters(String clusterId, UUID backupId, ObjLongConsumer<SavedCluster> reader)
             throws ObjectStoreException {
-        for (ObjectStore.Listed object : folders.listAll(clusterFolder(clusterId, backupId))) {
+        for (ObjectStore.Listed object : Listings.current(store, clusterFolder(clusterId, backupId))) {
             try {
                 if (object.key().contains(Superseded.PREFIX)) {
                     reader.accept(folders.read(object, Backups::readCluster), Superseded.timeOf(object));

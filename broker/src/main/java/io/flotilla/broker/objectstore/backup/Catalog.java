@@ -23,8 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of the topics and states that clusters have saved in a store. A topic appears once for each of its revisions, which is almost always
- * once.
+ * One page of the topics and states that clusters have saved in a store. Each appears with its newest revision.
  *
  * @param problems about saved topics that cannot be read
  * @param cursor where the next page starts; null after the last
@@ -57,7 +56,12 @@ public record Catalog(
         List<Entry> topics = new ArrayList<>();
         List<Cluster> clusters = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        for (Listed object : page.objects()) {
+        for (ObjectStore.Page folder : Listings.byFolder(page)) {
+            if (!isTopicOrState(folder.lastKey())) {
+                continue;
+            }
+            List<Listed> revisions = Listings.current(store, Folders.folderOf(folder.lastKey()), folder);
+            Listed object = revisions.get(revisions.size() - 1);
             Matcher state = CLUSTER_KEY.matcher(object.key());
             if (state.matches()) {
                 clusters.add(cluster(store, object, state));
@@ -73,12 +77,15 @@ public record Catalog(
                         new Folders(store).read(object, Backups::readTopic)));
             } catch (CorruptObjectException e) {
                 problems.add(String.valueOf(e.getMessage()));
+            } catch (ObjectStoreException e) {
+                requireArchived(e);
+                problems.add(String.valueOf(e.getMessage()));
             }
             if (topics.size() == MAX_TOPICS) {
-                return new Catalog(topics, clusters, problems, object.key());
+                return new Catalog(topics, clusters, problems, skipRest(object.key()));
             }
         }
-        return new Catalog(topics, clusters, problems, page.hasMore() ? skipRecords(page.lastKey()) : null);
+        return new Catalog(topics, clusters, problems, page.hasMore() ? skipRest(page.lastKey()) : null);
     }
 
     /**
@@ -128,13 +135,33 @@ public record Catalog(
         } catch (CorruptObjectException e) {
             // Only a restore of this cluster needs the object, and names it.
             return cluster.build();
+        } catch (ObjectStoreException e) {
+            requireArchived(e);
+            return cluster.build();
         }
     }
 
-    /** A key after which the next topic starts, so that a topic costs one listing however many objects it has. */
-    private static String skipRecords(String key) {
+    /** One cluster's archived objects must not hide the other clusters. */
+    private static void requireArchived(ObjectStoreException failure) throws ObjectStoreException {
+        if (failure.kind() != ObjectStoreException.Kind.ARCHIVED) {
+            throw failure;
+        }
+    }
+
+    private static boolean isTopicOrState(String key) {
+        return TOPIC_KEY.matcher(key).matches() || CLUSTER_KEY.matcher(key).matches();
+    }
+
+    /**
+     * A key after which the next topic or state starts, once this key's folder is read. So a topic or the offsets cost one listing, however
+     * many objects and hidden versions they have.
+     */
+    private static String skipRest(String key) {
         String[] parts = key.split("/", -1);
-        boolean pastSettings = parts.length > 3 && parts[2].compareTo(Backups.TOPIC) > 0 && parts[2].compareTo("~") < 0;
-        return pastSettings ? parts[0] + "/" + parts[1] + "/~" : key;
+        boolean pastSettings = parts.length > 3 && parts[2].compareTo(Backups.TOPIC) > 0;
+        boolean isOffsets = parts.length > 3 && OffsetFolders.KINDS.contains(parts[1] + "/");
+        return (isTopicOrState(key) || pastSettings || isOffsets) && parts[2].compareTo(Listings.END) < 0
+                ? parts[0] + "/" + parts[1] + "/" + Listings.END
+                : key;
     }
 }

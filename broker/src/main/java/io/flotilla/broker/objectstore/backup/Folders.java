@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,30 +48,9 @@ public final class Folders {
         this.store = store;
     }
 
-    /** Stores a revision, and then deletes the earlier ones. Returns whether it is the newest. */
-    public boolean save(String folder, Revision revision, Consumer<ByteBuf> writer) throws ObjectStoreException {
-        return save(folder, revision, List.of(), writer);
-    }
-
-    /** Like the form with a writer, but takes the heap of one copy instead of up to three. */
-    boolean saveMessage(String folder, Revision revision, Message message) throws ObjectStoreException {
-        ByteBuf exact = Unpooled.buffer(HEADER_BYTES + message.size(VERSION));
-        put(folder + revision, encode(exact, VERSION, out -> message.write(out, VERSION)));
-        return deleteBefore(folder, revision);
-    }
-
-    boolean save(String folder, Revision revision, List<ListPart> parts, Consumer<ByteBuf> writer)
-            throws ObjectStoreException {
-        put(
-                folder + revision,
-                parts.isEmpty()
-                        ? encode(VERSION, writer)
-                        : encode(VERSION_WITH_PARTS, out -> {
-                            out.writeInt(parts.size());
-                            parts.forEach(part -> part.write(out));
-                            writer.accept(out);
-                        }));
-        return deleteBefore(folder, revision);
+    /** Stores a revision, and deletes nothing. What a leader saves again and again goes through its {@link FolderWriter}. */
+    public void save(String folder, Revision revision, Consumer<ByteBuf> writer) throws ObjectStoreException {
+        put(folder + revision, encode(writer));
     }
 
     /** Stores a state of another history where no save deletes it. Returns its key. */
@@ -80,8 +60,44 @@ public final class Folders {
         return key;
     }
 
+    /** An immutable bucket refuses to overwrite an object, as in a retry. That does no harm if it has these bytes. */
     void put(String key, byte[] bytes) throws ObjectStoreException {
-        store.put(key, ObjectStore.Content.of(bytes));
+        try {
+            store.put(key, ObjectStore.Content.of(bytes));
+        } catch (ObjectStoreException e) {
+            if (e.isRetriable() || !has(key, bytes)) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean has(String key, byte[] bytes) {
+        try {
+            return store.get(key, 0, bytes.length + 1).equals(ByteBuffer.wrap(bytes));
+        } catch (ObjectStoreException e) {
+            return false;
+        }
+    }
+
+    /** The bytes of a revision. */
+    public static byte[] encode(Consumer<ByteBuf> writer) {
+        return encode(VERSION, writer);
+    }
+
+    /** Like the form with a writer, but takes the heap of one copy instead of up to three. */
+    static byte[] encodeMessage(Message message) {
+        return encode(
+                Unpooled.buffer(HEADER_BYTES + message.size(VERSION)), VERSION, out -> message.write(out, VERSION));
+    }
+
+    static byte[] encodeList(List<ListPart> parts, Consumer<ByteBuf> writer) {
+        return parts.isEmpty()
+                ? encode(writer)
+                : encode(VERSION_WITH_PARTS, out -> {
+                    out.writeInt(parts.size());
+                    parts.forEach(part -> part.write(out));
+                    writer.accept(out);
+                });
     }
 
     static byte[] encode(short version, Consumer<ByteBuf> writer) {
@@ -102,12 +118,10 @@ public final class Folders {
         LOG.warn("The object store has a newer state than the log, as after a restore. Keeping it as {}", key);
     }
 
-    /** The revisions of a term and of later ones. */
-    public static List<Listed> fromTerm(List<Listed> revisions, int term) {
-        return revisions.stream()
-                .filter(object -> Revision.ofKey(object.key())
-                        .filter(found -> found.term() >= term)
-                        .isPresent())
+    /** Lists the revisions of a term and of later ones. */
+    public List<Listed> fromTerm(String folder, int term) throws ObjectStoreException {
+        return listAll(folder, folder + Revision.termPrefix(term)).stream()
+                .filter(object -> Revision.ofKey(object.key()).isPresent())
                 .toList();
     }
 
@@ -131,7 +145,7 @@ public final class Folders {
     private void copy(Listed from, String to) throws ObjectStoreException {
         if (from.size() >= HEADER_BYTES && from.size() <= MAX_BYTES) {
             ByteBuf bytes = Unpooled.wrappedBuffer(store.get(from.key(), 0, (int) from.size()));
-            store.put(to, ObjectStore.Content.of(ByteBufUtil.getBytes(bytes)));
+            put(to, ByteBufUtil.getBytes(bytes));
         }
     }
 
@@ -139,24 +153,29 @@ public final class Folders {
         return key.substring(0, key.lastIndexOf('/') + 1);
     }
 
-    /** Returns false if the folder has a later revision. */
-    boolean deleteBefore(String folder, Revision revision) throws ObjectStoreException {
-        String limit = folder + revision;
-        List<Listed> revisions = listAll(folder);
-        List<String> earlier = revisions.stream()
-                .map(Listed::key)
-                .filter(key -> key.compareTo(limit) < 0 && !key.contains(Superseded.PREFIX))
-                .limit(ObjectStore.MAX_KEYS)
-                .toList();
-        if (!earlier.isEmpty()) {
-            store.delete(earlier);
+    /** Deletes the revisions before one. */
+    void deleteBefore(String folder, Revision revision) throws ObjectStoreException {
+        for (ObjectStore.Page page = store.list(folder, ""); ; page = store.list(folder, page.lastKey())) {
+            List<String> earlier = page.objects().stream()
+                    .map(Listed::key)
+                    .filter(key -> key.compareTo(folder + revision) < 0 && !key.contains(Superseded.PREFIX))
+                    .toList();
+            if (!earlier.isEmpty()) {
+                store.delete(earlier);
+            }
+            if (!page.hasMore()) {
+                return;
+            }
         }
-        return revisions.stream().allMatch(listed -> listed.key().compareTo(limit) <= 0);
     }
 
-    /** The name of the newest revision; empty if that is missing or corrupt. */
-    public Optional<String> intactRevision(String folder) throws ObjectStoreException {
-        List<Listed> revisions = listAll(folder);
+    /**
+     * The name of the newest revision; empty if that is missing, archived or corrupt, so that a restore could not read it.
+     *
+     * @param after ignores the keys up to this one; see {@link FolderWriter#lastSaveStart}
+     */
+    public Optional<String> intactRevision(String folder, String after) throws ObjectStoreException {
+        List<Listed> revisions = Listings.current(store, folder, store.list(folder, after));
         revisions.removeIf(listed -> listed.key().contains(Superseded.PREFIX));
         if (revisions.isEmpty()) {
             return Optional.empty();
@@ -167,7 +186,7 @@ public final class Folders {
         } catch (CorruptObjectException e) {
             return Optional.empty();
         } catch (ObjectStoreException e) {
-            if (e.kind() == ObjectStoreException.Kind.NOT_FOUND) {
+            if (e.kind() == ObjectStoreException.Kind.NOT_FOUND || e.kind() == ObjectStoreException.Kind.ARCHIVED) {
                 return Optional.empty();
             }
             throw e;
@@ -181,7 +200,7 @@ public final class Folders {
 
     /** Prefers the revision that was {@link Superseded} at a time. */
     <T> Optional<T> newest(String folder, long supersededMs, Function<ByteBuf, T> reader) throws IOException {
-        List<Listed> revisions = listAll(folder);
+        List<Listed> revisions = Listings.current(store, folder);
         return revisions.isEmpty()
                 ? Optional.empty()
                 : Optional.of(read(Superseded.choose(revisions, supersededMs), reader));
@@ -194,18 +213,25 @@ public final class Folders {
      */
     public <T> Optional<T> newestList(String folder, BiFunction<ByteBuf, List<RemoteObject>, T> reader)
             throws IOException {
-        for (int retries = 0; ; retries++) {
-            List<Listed> revisions = listAll(folder);
+        List<Listed> revisions = Listings.current(store, folder);
+        for (int retries = 0; !revisions.isEmpty(); retries++) {
             try {
-                return revisions.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(readList(Superseded.choose(revisions, Superseded.NONE), reader));
+                return Optional.of(readList(Superseded.choose(revisions, Superseded.NONE), reader));
             } catch (ObjectStoreException e) {
                 if (e.kind() != ObjectStoreException.Kind.NOT_FOUND || retries == MAX_RETRIES) {
                     throw e;
                 }
+                revisions = Listings.current(store, folder);
+            } catch (CorruptObjectException e) {
+                // A save may have deleted the parts of a revision that the store refuses to delete.
+                List<Listed> now = Listings.current(store, folder);
+                if (now.equals(revisions) || retries == MAX_RETRIES) {
+                    throw e;
+                }
+                revisions = now;
             }
         }
+        return Optional.empty();
     }
 
     public <T> T read(Listed object, Function<ByteBuf, T> reader) throws ObjectStoreException, CorruptObjectException {
@@ -248,7 +274,8 @@ public final class Folders {
             if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
                 throw e;
             }
-            // A save deletes a revision before its parts, so this fails unless the store has lost the part.
+            // A save deletes a revision before its parts, so this fails unless the store has lost the part or kept the
+            // revision.
             store.get(revisionKey, 0, 1);
             throw new CorruptObjectException(key, "is missing");
         }

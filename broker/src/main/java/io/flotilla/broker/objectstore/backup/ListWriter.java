@@ -37,15 +37,14 @@ public final class ListWriter {
     /** Consecutive objects of the list, and where they are saved; null if nowhere yet. */
     private record Slice(@Nullable ListPart part, List<RemoteObject> objects) {}
 
+    private final FolderWriter writer;
     private final String folder;
 
     /** The stored slices of the last list, by first offset. */
     private final NavigableMap<Long, Slice> stored = new TreeMap<>();
 
-    /** The names of the parts that the last deletion spared; null before this leader's first. */
-    private @Nullable Set<String> spared;
-
-    public ListWriter(String folder) {
+    public ListWriter(FolderWriter writer, String folder) {
+        this.writer = writer;
         this.folder = folder;
     }
 
@@ -75,13 +74,10 @@ public final class ListWriter {
                         ? slices.remove(slices.size() - 1).objects()
                         : List.of();
         List<ListPart> parts = putParts(folders, revision, joinSmall(slices));
-        boolean isNewest = folders.save(folder, revision, parts, out -> body.accept(out, inline));
-        Set<String> names = parts.stream().map(ListPart::name).collect(Collectors.toSet());
-        if (isNewest && !names.equals(spared)) {
-            deleteOthers(store, revision, names);
-            spared = names;
-        }
-        return isNewest;
+        Set<String> keys = parts.stream()
+                .map(part -> ListPart.folder(folder) + part.name())
+                .collect(Collectors.toSet());
+        return writer.save(store, folder, revision, Folders.encodeList(parts, out -> body.accept(out, inline)), keys);
     }
 
     /** Divides a list into what the stored parts hold, and what they lack. */
@@ -179,19 +175,5 @@ public final class ListWriter {
         String name = revision + "." + Ids.format(UUID.nameUUIDFromBytes(bytes));
         folders.put(ListPart.folder(folder) + name, bytes);
         return new ListPart(name, bytes.length, 0, objects.size());
-    }
-
-    private void deleteOthers(ObjectStore store, Revision revision, Set<String> names) throws ObjectStoreException {
-        String prefix = ListPart.folder(folder);
-        List<String> unused = new Folders(store)
-                .listAll(prefix).stream()
-                        .map(ObjectStore.Listed::key)
-                        .filter(key ->
-                                key.compareTo(prefix + revision) < 0 && !names.contains(key.substring(prefix.length())))
-                        .limit(ObjectStore.MAX_KEYS)
-                        .toList();
-        if (!unused.isEmpty()) {
-            store.delete(unused);
-        }
     }
 }

@@ -10,14 +10,11 @@ import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.message.SavedOffsets;
 import io.netty.buffer.ByteBuf;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Saves and reads the offsets of groups, in one folder for each coordinator. Blocks; thread-safe. */
@@ -25,8 +22,9 @@ public final class OffsetFolders {
     private static final String COMMITTED = "-offsets/";
     private static final String SHARED = "-shares/";
 
-    /** The objects of the last {@link #readAll}: a restore needs them all for each topic. */
-    private volatile Map<Listed, SavedOffsets> recent = Map.of();
+    static final List<String> KINDS = List.of(COMMITTED, SHARED);
+
+    private OffsetFolders() {}
 
     /**
      * What one coordinator saved.
@@ -46,58 +44,60 @@ public final class OffsetFolders {
         return Origin.clusterPrefix(clusterId) + kind + Ids.format(topic.id()) + "." + partition + "/";
     }
 
-    public static void save(ObjectStore store, String prefix, Revision revision, SavedOffsets offsets)
+    public static void save(
+            ObjectStore store, FolderWriter writer, String prefix, Revision revision, SavedOffsets offsets)
             throws ObjectStoreException {
-        new Folders(store).save(prefix, revision, out -> offsets.write(out, Folders.VERSION));
+        writer.save(store, prefix, revision, Folders.encodeMessage(offsets));
     }
 
-    /** The offsets in one folder; none if they are corrupt, so that the next save can replace them. */
-    public static List<SavedOffsets.Offset> read(ObjectStore store, String prefix) throws IOException {
+    /** The offsets in one folder, from the writer's last save on; none if they are corrupt, so that the next save can replace them. */
+    public static List<SavedOffsets.Offset> read(ObjectStore store, FolderWriter writer, String prefix)
+            throws ObjectStoreException {
+        List<Listed> revisions = Listings.current(store, prefix, store.list(prefix, writer.lastSaveStart(prefix)));
         try {
-            return new Folders(store)
-                    .newest(prefix, OffsetFolders::decode)
-                    .map(SavedOffsets::offsets)
-                    .orElse(List.of());
+            return revisions.isEmpty()
+                    ? List.of()
+                    : readOrNewer(store, revisions.get(revisions.size() - 1)).offsets();
         } catch (CorruptObjectException e) {
             return List.of();
         }
     }
 
-    /** Reads every folder of a cluster, and keeps the result in memory until {@link #forget}. */
-    public List<Folder> readAll(ObjectStore store, String clusterId) throws ObjectStoreException {
+    /** Reads every folder of a cluster. That can take minutes in a bucket with hidden versions. */
+    public static List<Folder> readAll(ObjectStore store, String clusterId) throws ObjectStoreException {
         return readAll(store, clusterId, Superseded.NONE);
     }
 
     /** Prefers the offsets that were {@link Superseded} at a time. */
-    public List<Folder> readAll(ObjectStore store, String clusterId, long supersededMs) throws ObjectStoreException {
-        Folders folders = new Folders(store);
-        Map<Listed, SavedOffsets> read = new HashMap<>();
+    public static List<Folder> readAll(ObjectStore store, String clusterId, long supersededMs)
+            throws ObjectStoreException {
         List<Folder> all = new ArrayList<>();
-        for (String kind : List.of(COMMITTED, SHARED)) {
-            Map<String, List<Listed>> byFolder = folders.listAll(Origin.clusterPrefix(clusterId) + kind).stream()
-                    .collect(Collectors.groupingBy(OffsetFolders::prefixOf, TreeMap::new, Collectors.toList()));
-            for (List<Listed> revisions : byFolder.values()) {
-                Listed object = Superseded.choose(revisions, supersededMs);
-                try {
-                    SavedOffsets known = recent.get(object);
-                    SavedOffsets saved = known != null ? known : readOrNewer(folders, object);
-                    read.put(object, saved);
-                    all.add(new Folder(prefixOf(object), kind.equals(SHARED), saved, null));
-                } catch (CorruptObjectException e) {
-                    all.add(new Folder(
-                            prefixOf(object),
-                            kind.equals(SHARED),
-                            SavedOffsets.builder().build(),
-                            e.getMessage()));
+        for (String kind : KINDS) {
+            String prefix = Origin.clusterPrefix(clusterId) + kind;
+            for (String after = ""; after != null; ) {
+                ObjectStore.Page page = store.list(prefix, after);
+                for (ObjectStore.Page folder : Listings.byFolder(page)) {
+                    List<Listed> revisions = Listings.current(store, Folders.folderOf(folder.lastKey()), folder);
+                    all.add(readFolder(store, Superseded.choose(revisions, supersededMs), kind.equals(SHARED)));
                 }
+                after = page.hasMore() ? skipFolder(page.lastKey()) : null;
             }
         }
-        recent = read;
         return all;
     }
 
-    public void forget() {
-        recent = Map.of();
+    /** Never goes back, whatever a stranger has put into the folder. */
+    private static String skipFolder(String key) {
+        String end = Folders.folderOf(key) + Listings.END;
+        return end.compareTo(key) > 0 ? end : key;
+    }
+
+    private static Folder readFolder(ObjectStore store, Listed object, boolean shared) throws ObjectStoreException {
+        try {
+            return new Folder(prefixOf(object), shared, readOrNewer(store, object), null);
+        } catch (CorruptObjectException e) {
+            return new Folder(prefixOf(object), shared, SavedOffsets.builder().build(), e.getMessage());
+        }
     }
 
     /** Names the expected folders that are corrupt or missing. */
@@ -109,13 +109,15 @@ public final class OffsetFolders {
     }
 
     /** A running cluster may have replaced the object since the listing. */
-    private static SavedOffsets readOrNewer(Folders folders, Listed object)
+    private static SavedOffsets readOrNewer(ObjectStore store, Listed object)
             throws ObjectStoreException, CorruptObjectException {
+        Folders folders = new Folders(store);
         try {
             return folders.read(object, OffsetFolders::decode);
         } catch (ObjectStoreException e) {
-            List<Listed> newer =
-                    e.kind() == ObjectStoreException.Kind.NOT_FOUND ? folders.listAll(prefixOf(object)) : List.of();
+            List<Listed> newer = e.kind() == ObjectStoreException.Kind.NOT_FOUND
+                    ? Listings.current(store, prefixOf(object))
+                    : List.of();
             if (newer.isEmpty()) {
                 throw e;
             }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
  * @param term of the leader that saves
  * @param position how far its log is committed
  * @param startedMs when the leader's broker started, or 0. Terms and positions repeat after a restore, and this keeps the keys apart.
+ *     A {@link FolderWriter} adds the number of its saves.
  */
 public record Revision(int term, long position, long startedMs) {
     /** For what is saved only once. */
@@ -31,6 +32,16 @@ public record Revision(int term, long position, long startedMs) {
                         Long.parseLong(parts.group(2)),
                         parts.group(3) == null ? 0 : Long.parseLong(parts.group(3))))
                 : Optional.empty();
+    }
+
+    /** How the revisions of a term begin. */
+    static String termPrefix(int term) {
+        return String.format(Locale.ROOT, "%010d-", term);
+    }
+
+    /** Sorts before the revisions of this term that are so many positions further. */
+    Revision plus(long positions) {
+        return new Revision(term, position + positions);
     }
 
     /** Sorts as the revisions do. */

@@ -5,6 +5,7 @@ import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.broker.objectstore.write.TierServices;
@@ -36,6 +37,10 @@ public record BackupContext(
     Revision revision(MetadataImage image) {
         OptionalInt term = leaderTerm.get();
         return term.isPresent() ? tier.revision(term.getAsInt(), image.offset()) : null;
+    }
+
+    FolderWriter writer() {
+        return tier.folders();
     }
 
     long nowMs() {

@@ -77,15 +77,18 @@ final class KeptTopics {
         return context.revision(image) == null ? List.of() : waiting;
     }
 
-    private static Mark mark(Backups backups, String clusterId, UUID id, Revision revision, long nowMs)
-            throws IOException {
+    private Mark mark(Backups backups, String clusterId, UUID id, Revision revision, long nowMs) throws IOException {
         try {
             SavedTopic topic = backups.topic(clusterId, id).orElse(null);
             if (topic == null || topic.deletedMs() != 0) {
                 return topic == null ? new Mark(null, 0) : new Mark(topic.name(), topic.deletedMs());
             }
             backups.saveTopic(
-                    clusterId, id, revision, MetadataBackups.stamped(topic, topic.savedMs(), nowMs, topic.stopped()));
+                    context.writer(),
+                    clusterId,
+                    id,
+                    revision,
+                    MetadataBackups.stamped(topic, topic.savedMs(), nowMs, topic.stopped()));
             return new Mark(topic.name(), nowMs);
         } catch (CorruptObjectException e) {
             // The operator may still put the object back, so the records get their full time.

@@ -138,7 +138,9 @@ final class MetadataBackups {
         state = null;
         return takeover.ensure(folder, PartitionId.METADATA, revision.term())
                 .thenCompose(nothing -> context.call(store -> {
-                    new Backups(store).saveCluster(image.clusterId(), image.backupId(), revision, now.encode(nowMs));
+                    new Backups(store)
+                            .saveCluster(
+                                    context.writer(), image.clusterId(), image.backupId(), revision, now.encode(nowMs));
                     return now;
                 }))
                 .thenAccept(stored -> state = stored);
@@ -178,23 +180,22 @@ final class MetadataBackups {
         return context.call(store -> {
                     Backups backups = new Backups(store);
                     if (topic.isPresent()) {
-                        backups.saveTopic(clusterId, id, revision, stamped(topic.get(), nowMs, 0, false));
-                    } else if (keepsRecords) {
+                        backups.saveTopic(
+                                context.writer(), clusterId, id, revision, stamped(topic.get(), nowMs, 0, false));
+                    } else if (keepsRecords || !backups.forgetTopic(clusterId, id, revision)) {
                         markStopped(backups, clusterId, id, revision);
-                    } else {
-                        backups.forgetTopic(clusterId, id, revision);
                     }
                     return topic;
                 })
                 .thenAccept(stored -> topics.put(id, stored));
     }
 
-    /** A rescue still needs the topic's name and partitions. */
-    private static void markStopped(Backups backups, String clusterId, UUID id, Revision revision) throws IOException {
+    /** A rescue still needs the topic's name and partitions. The mark also hides revisions that the store refuses to delete. */
+    private void markStopped(Backups backups, String clusterId, UUID id, Revision revision) throws IOException {
         try {
             SavedTopic last = backups.topic(clusterId, id).orElse(null);
             if (last != null) {
-                backups.saveTopic(clusterId, id, revision, stamped(last, last.savedMs(), 0, true));
+                backups.saveTopic(context.writer(), clusterId, id, revision, stamped(last, last.savedMs(), 0, true));
             }
         } catch (CorruptObjectException e) {
             backups.forgetTopic(clusterId, id, revision);

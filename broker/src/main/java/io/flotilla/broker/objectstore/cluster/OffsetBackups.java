@@ -136,8 +136,8 @@ final class OffsetBackups {
                                 prefix(coordinator),
                                 coordinator.id(),
                                 coordinator.revision().term())
-                        .thenCompose(nothing ->
-                                context.call(store -> new SafeOffsets(OffsetFolders.read(store, prefix(coordinator)))));
+                        .thenCompose(nothing -> context.call(store ->
+                                new SafeOffsets(OffsetFolders.read(store, context.writer(), prefix(coordinator)))));
     }
 
     private String prefix(Coordinator coordinator) {
@@ -232,12 +232,16 @@ final class OffsetBackups {
             List<Offset> all = new ArrayList<>(offsets);
             if (image.remoteDeletions().stream().anyMatch(image::isKept)) {
                 all.removeIf(offset -> image.isKept(offset.topicId()));
-                OffsetFolders.read(store, prefix).stream()
+                OffsetFolders.read(store, context.writer(), prefix).stream()
                         .filter(offset -> image.isKept(offset.topicId()))
                         .forEach(all::add);
             }
             OffsetFolders.save(
-                    store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs, true, awaitsMarkers));
+                    store,
+                    context.writer(),
+                    prefix,
+                    coordinator.revision(),
+                    new SavedOffsets(all, nowMs, true, awaitsMarkers));
             return all;
         });
     }

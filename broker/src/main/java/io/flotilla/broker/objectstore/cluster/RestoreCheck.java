@@ -56,13 +56,22 @@ public final class RestoreCheck {
         return (wholeCluster ? "cluster " : "topics ") + backupId + " " + clusterId;
     }
 
-    /** Reads the saved state and offsets. Blocks. */
-    public CheckRestoreResponse run(ObjectStore store, OffsetFolders offsets) throws IOException {
+    /** Whether {@link #run} reads the saved offsets. */
+    public boolean needsOffsets() {
+        return !restoresOnlyOwnTopics() && !request.backupId().equals(Message.ZERO_UUID);
+    }
+
+    /** A topic that this cluster deleted has left its ACLs and its groups' other topics behind. */
+    private boolean restoresOnlyOwnTopics() {
+        return absent.stream().allMatch(topic -> image.isKept(topic.topicId()));
+    }
+
+    /** Reads the saved state. Blocks. */
+    public CheckRestoreResponse run(ObjectStore store, List<OffsetFolders.Folder> folders) throws IOException {
         CheckRestoreResponse.Builder response = CheckRestoreResponse.builder()
                 .finished(hasFinished(true) || hasFinished(request.wholeCluster()))
                 .absent(absent.stream().map(Topic::name).toList());
-        // A topic that this cluster deleted has left its ACLs and its groups' other topics behind.
-        if (absent.stream().allMatch(topic -> image.isKept(topic.topicId()))) {
+        if (restoresOnlyOwnTopics()) {
             return response.build();
         } else if (request.backupId().equals(Message.ZERO_UUID)) {
             return response.withoutAcls(unknownAcls("releases up to 0.3.0 saved none"))
@@ -71,7 +80,6 @@ public final class RestoreCheck {
         }
         try {
             SavedCluster saved = new Backups(store).cluster(request.clusterId(), request.backupId());
-            List<OffsetFolders.Folder> folders = offsets.readAll(store, request.clusterId());
             return response.withoutAcls(withoutAcls(saved))
                     .withoutState(withoutState(saved, folders))
                     .skippedWork(skippedWork(saved, folders))

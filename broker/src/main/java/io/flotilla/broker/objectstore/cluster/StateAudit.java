@@ -102,12 +102,15 @@ final class StateAudit {
 
     private CompletableFuture<Verdict> judge(SavedFolder folder) {
         return context.call(store -> {
-                    Optional<String> found = new Folders(store).intactRevision(folder.prefix());
+                    String after = context.writer().lastSaveStart(folder.prefix());
+                    Optional<String> found = new Folders(store).intactRevision(folder.prefix(), after);
                     // A save may have replaced the object during the first attempt.
-                    return found.isPresent() ? found : new Folders(store).intactRevision(folder.prefix());
+                    return found.isPresent() ? found : new Folders(store).intactRevision(folder.prefix(), after);
                 })
-                .thenApply(found ->
-                        folder.revision().get().map(own -> compare(found, own)).orElse(Verdict.INTACT));
+                .thenApply(found -> folder.revision()
+                        .get()
+                        .map(own -> compare(found, context.writer().latest(own)))
+                        .orElse(Verdict.INTACT));
     }
 
     private static Verdict compare(Optional<String> found, Revision own) {

@@ -70,10 +70,23 @@ public final class StateBackups {
                         offsets::poll),
                 task(settings.pollMs(), "mark a deleted topic in", kept::poll),
                 task(settings.pollMs(), "look for lost topics in", unknown::poll),
+                task(settings.pollMs(), "delete old revisions from", this::sweepFolders),
                 task(
                         settings.sweepIntervalMs(),
                         "delete an undeleted topic's old objects from",
                         new InheritedObjects(context)::sweep));
+    }
+
+    /** Takes one folder at a time, and stops at the first failure. */
+    private CompletableFuture<Void> sweepFolders() {
+        CompletableFuture<?> done = completedFuture(null);
+        for (String folder : context.writer().dueFolders(context.tier().elapsedMs())) {
+            done = done.thenCompose(nothing -> context.call(store -> {
+                context.writer().sweep(store, folder, context.tier().elapsedMs());
+                return folder;
+            }));
+        }
+        return done.thenRun(() -> {});
     }
 
     /** Call once the metadata is loaded. */
@@ -134,7 +147,7 @@ public final class StateBackups {
     /** Reads a running cluster's saved state and offsets, and names the objects that are corrupt or missing. Blocks. */
     public static List<String> verify(ObjectStore store, MetadataImage image, ConfigLayers layers) throws IOException {
         List<String> problems = new ArrayList<>(OffsetFolders.problems(
-                new OffsetFolders().readAll(store, image.clusterId()),
+                OffsetFolders.readAll(store, image.clusterId()),
                 ClusterState.of(image, layers).offsetFolders()));
         if (!image.backupId().equals(ZERO_UUID)) {
             try {

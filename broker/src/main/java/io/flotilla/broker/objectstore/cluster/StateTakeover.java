@@ -5,12 +5,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Listings;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.broker.objectstore.write.BackupAlert;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
+import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +31,9 @@ import java.util.concurrent.TimeUnit;
 final class StateTakeover {
     /** The revisions are small and never expire, so only their report ends. */
     private static final long REPORT_MS = TimeUnit.DAYS.toMillis(7);
+
+    /** @param outranking the revisions that would hide this leader's saves */
+    private record Found(List<Listed> current, List<Listed> outranking) {}
 
     private final BackupContext context;
     private final Replicas replicas;
@@ -48,9 +54,17 @@ final class StateTakeover {
         if (isDone(folder, term)) {
             return completedFuture(null);
         }
-        return context.call(store -> new Folders(store).listAll(folder))
-                .thenCompose(listed -> takeOver(listed, log, term))
+        return context.call(store -> list(store, folder, term))
+                .thenCompose(found -> takeOver(found, log, term))
                 .thenRun(() -> terms.put(folder, term));
+    }
+
+    private static Found list(ObjectStore store, String folder, int term) throws ObjectStoreException {
+        List<Listed> current = Listings.current(store, folder);
+        boolean isOutranked = current.stream()
+                .flatMap(object -> Revision.ofKey(object.key()).stream())
+                .anyMatch(revision -> revision.term() >= term);
+        return new Found(current, isOutranked ? new Folders(store).fromTerm(folder, term) : List.of());
     }
 
     boolean isDone(String folder, int term) {
@@ -62,7 +76,8 @@ final class StateTakeover {
         terms.remove(folder);
     }
 
-    private CompletableFuture<?> takeOver(List<Listed> listed, PartitionId log, int term) {
+    private CompletableFuture<?> takeOver(Found found, PartitionId log, int term) {
+        List<Listed> listed = found.current();
         listed.forEach(revision -> times.add(Superseded.timeOf(revision)));
         Optional<Revision> saved = listed.isEmpty()
                 ? Optional.empty()
@@ -72,7 +87,7 @@ final class StateTakeover {
         }
         return isForeign(saved.get(), log, term)
                 .thenComposeAsync(
-                        foreign -> foreign ? supersede(listed, saved.get(), term) : completedFuture(null),
+                        foreign -> foreign ? supersede(found, saved.get(), term) : completedFuture(null),
                         context.loop());
     }
 
@@ -98,13 +113,13 @@ final class StateTakeover {
         return new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The leader has changed");
     }
 
-    private CompletableFuture<Void> supersede(List<Listed> listed, Revision saved, int term) {
+    private CompletableFuture<Void> supersede(Found found, Revision saved, int term) {
         long nowMs = context.nowMs();
         Revision first = context.tier().revision(term, 0);
         return context.call(store -> {
                     Folders folders = new Folders(store);
-                    folders.keep(listed.get(listed.size() - 1), saved, nowMs);
-                    folders.demote(Folders.fromTerm(listed, term), first);
+                    folders.keep(found.current().get(found.current().size() - 1), saved, nowMs);
+                    folders.demote(found.outranking(), first);
                     return nowMs;
                 })
                 .thenAccept(times::add);

@@ -16,15 +16,17 @@ import io.flotilla.broker.objectstore.api.RestoreClusterHandler;
 import io.flotilla.broker.objectstore.api.RestoreSchemasHandler;
 import io.flotilla.broker.objectstore.api.RestoreTopicHandler;
 import io.flotilla.broker.objectstore.api.VerifyRemoteHandler;
-import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.broker.objectstore.cluster.BackupContext;
 import io.flotilla.broker.objectstore.cluster.GroupOffsets;
 import io.flotilla.broker.objectstore.cluster.RestoreCheck;
 import io.flotilla.broker.objectstore.cluster.StateBackups;
+import io.flotilla.broker.objectstore.restore.RecentOffsets;
 import io.flotilla.broker.objectstore.restore.RemoteCalls;
 import io.flotilla.broker.objectstore.restore.RestoreRights;
 import io.flotilla.broker.objectstore.restore.SavedTopicSummary;
 import io.flotilla.broker.objectstore.restore.SchemaMerge;
+import io.flotilla.broker.objectstore.restore.StoreJob;
 import io.flotilla.broker.objectstore.restore.StoreJobs;
 import io.flotilla.broker.objectstore.write.TierServices;
 import io.flotilla.broker.request.Access;
@@ -36,6 +38,7 @@ import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.CheckRestoreResponse;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
+import io.flotilla.wire.message.Message;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -45,15 +48,15 @@ import org.jspecify.annotations.Nullable;
 /** Saves the cluster's state to the object store, and answers the commands that restore and verify. Idle without a store. */
 @NullMarked
 public final class RestoreComponent implements Component {
-    /** How long saved offsets stay in memory at most, for the next topic of a restore. */
-    private static final long KEEP_OFFSETS_MS = 30_000;
+    /** How long saved offsets stay in memory at least, for the next request of a restore. */
+    private static final long KEEP_OFFSETS_MS = 120_000;
 
     private final BrokerParts parts;
     private final MetadataLeader controller;
     private final RemoteCalls store;
     private final StoreJobs jobs;
     private final @Nullable StateBackups state;
-    private final OffsetFolders offsets = new OffsetFolders();
+    private final RecentOffsets offsets = new RecentOffsets();
     private final PeriodicTask forgetting;
 
     public RestoreComponent(
@@ -67,7 +70,7 @@ public final class RestoreComponent implements Component {
         this.controller = controller;
         this.store = new RemoteCalls(loop, services == null ? null : services.store());
         this.jobs = new StoreJobs(store, parts.environment().scheduler());
-        this.forgetting = PeriodicTask.every(loop, KEEP_OFFSETS_MS, offsets::forget);
+        this.forgetting = PeriodicTask.every(loop, KEEP_OFFSETS_MS, offsets::forgetIfIdle);
         this.state = services == null
                 ? null
                 : new StateBackups(
@@ -90,7 +93,7 @@ public final class RestoreComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         return List.of(
-                new ListSavedTopicsHandler(store, parts.metadata()),
+                new ListSavedTopicsHandler(jobs, parts.metadata()),
                 Handler.of(DescribeSavedTopicRequest.class, Access.checkedByHandler(), this::describeSaved),
                 Handler.of(CheckRestoreRequest.class, Access.checkedByHandler(), this::check),
                 new FinishRestoreHandler(controller),
@@ -104,7 +107,7 @@ public final class RestoreComponent implements Component {
                 new RescueTopicHandler(
                         jobs, controller, parts.metadata(), parts::layers, parts.authorizer(), parts.environment()),
                 new RestoreClusterHandler(
-                        store, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
+                        jobs, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
                 new RestoreSchemasHandler(store, parts.metadata(), () -> parts.service(SchemaMerge.Factory.class)
                         .map(SchemaMerge.Factory::start)),
                 new VerifyRemoteHandler(store, parts.metadata(), parts.replicas()),
@@ -140,7 +143,28 @@ public final class RestoreComponent implements Component {
             rights.requireDeletedHere(image, request.clusterId(), topic.topicId());
             rights.require(Operation.DESCRIBE, topic.name());
         }
-        return store.run(objects -> new RestoreCheck(request, image, parts.authorizer() != null).run(objects, offsets));
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> check(job, request, image),
+                (code, message, progress) -> CheckRestoreResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
+    }
+
+    private CompletableFuture<CheckRestoreResponse> check(
+            StoreJob job, CheckRestoreRequest request, MetadataImage image) {
+        // This is a restore's first request, unless it has asked for a whole cluster's state.
+        if (!request.wholeCluster() || request.backupId().equals(Message.ZERO_UUID)) {
+            offsets.forget();
+        }
+        RestoreCheck check = new RestoreCheck(request, image, parts.authorizer() != null);
+        return check.needsOffsets()
+                ? offsets.read(job, request.clusterId(), Superseded.NONE)
+                        .thenCompose(folders -> job.run(objects -> check.run(objects, folders)))
+                : job.run(objects -> check.run(objects, List.of()));
     }
 
     @Override

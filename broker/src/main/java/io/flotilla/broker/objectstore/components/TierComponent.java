@@ -9,6 +9,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.write.DeletedTopics;
 import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.broker.objectstore.write.StoreLosses;
@@ -99,12 +100,14 @@ public final class TierComponent implements Component {
         Environment environment = parts.environment();
         Executor threads =
                 environment.scheduler().pool("flotilla-upload", parts.config().get(UploadProperties.THREADS));
+        TierSettings settings = TierSettings.of(parts.config());
         return new TierServices(
                 environment,
                 parts.metadata(),
                 new StoreCalls(
                         store, threads, metrics, parts.shards().storeHealth().orElseThrow()),
-                TierSettings.of(parts.config()),
+                new FolderWriter(settings.sweepIntervalMs()),
+                settings,
                 metrics,
                 new StoreLosses(),
                 new LogThrottle(environment.clock()),

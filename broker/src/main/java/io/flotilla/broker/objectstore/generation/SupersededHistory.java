@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Listings;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.broker.objectstore.backup.Superseded;
@@ -49,7 +50,8 @@ public record SupersededHistory(RestorePoint point, List<String> otherKeys) {
     public static NavigableMap<Long, Listed> list(ObjectStore store, Origin origin) throws ObjectStoreException {
         NavigableMap<Long, Listed> histories = new TreeMap<>();
         Folders folders = new Folders(store);
-        folders.listAll(Backups.manifestFolder(origin)).forEach(each -> histories.put(Superseded.timeOf(each), each));
+        Listings.current(store, Backups.manifestFolder(origin))
+                .forEach(each -> histories.put(Superseded.timeOf(each), each));
         histories.remove(Superseded.NONE);
 
         String folder = folder(origin);

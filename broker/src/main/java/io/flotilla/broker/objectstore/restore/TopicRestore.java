@@ -80,10 +80,14 @@ public final class TopicRestore {
      *
      * @param newId the id that the topic gets
      */
-    public CompletableFuture<RestoreTopicResponse> run(UUID newId, ConfigLayers layers, OffsetFolders folders) {
+    public CompletableFuture<RestoreTopicResponse> run(UUID newId, ConfigLayers layers, RecentOffsets recent) {
         TopicInfo existing = image.topic(request.name());
         ClusterRestoreRecord earlier = existing == null ? null : image.restoreOf(existing.id());
-        return store.run(objects -> folders.readAll(objects, request.clusterId(), request.supersededMs()))
+        if (image.isKept(request.topicId())) {
+            // This cluster's own offsets change all the time.
+            recent.forget();
+        }
+        return recent.read(store, request.clusterId(), request.supersededMs())
                 .thenCompose(offsets -> earlier != null
                                 && earlier.sourceTopicId().equals(request.topicId())
                         ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))

@@ -47,7 +47,11 @@ public record UndoList(List<DeletedRange> ranges) {
     }
 
     public void save(ObjectStore store, Origin origin, Revision revision) throws ObjectStoreException {
-        new Folders(store).save(folder(origin), revision, out -> ranges.forEach(range -> range.write(out)));
+        new Folders(store).save(folder(origin), revision, this::write);
+    }
+
+    public void write(ByteBuf out) {
+        ranges.forEach(range -> range.write(out));
     }
 
     /** The prefix under which {@link #save} writes. */

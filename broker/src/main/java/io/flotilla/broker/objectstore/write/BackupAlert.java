@@ -18,6 +18,7 @@ public record BackupAlert(Kind kind, String partition, String message, long supe
         BACKUP_STOPPED,
         STORE_CREDENTIAL_EXPIRING,
         STORE_LOST_OBJECTS,
+        STORE_REFUSES_DELETIONS,
         HISTORY_SUPERSEDED,
         TOPIC_ONLY_IN_STORE
     }

@@ -33,7 +33,7 @@ final class ManifestBackup implements Job {
         this.leader = leader;
         this.undo = undo;
         this.services = services;
-        this.writer = new ListWriter(Backups.manifestFolder(leader.origin()));
+        this.writer = new ListWriter(services.folders(), Backups.manifestFolder(leader.origin()));
         this.replaced = new ReplacedObjects(services);
     }
 

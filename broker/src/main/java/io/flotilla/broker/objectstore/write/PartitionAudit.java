@@ -2,6 +2,7 @@ package io.flotilla.broker.objectstore.write;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -45,6 +46,7 @@ final class PartitionAudit implements Job {
     private final Leadership leader;
     private final Subject subject;
     private final StoreCalls store;
+    private final FolderWriter folders;
     private final AuditSchedule schedule;
 
     /** Where the audit in progress continues; 0 between audits. */
@@ -54,6 +56,7 @@ final class PartitionAudit implements Job {
         this.leader = leader;
         this.subject = subject;
         this.store = services.store();
+        this.folders = services.folders();
         this.schedule = new AuditSchedule(services);
     }
 
@@ -114,7 +117,8 @@ final class PartitionAudit implements Job {
     }
 
     private CompletableFuture<Void> checkList(String folder) {
-        return store.run(leader.replica().loop(), objects -> new Folders(objects).intactRevision(folder))
+        return store.run(leader.replica().loop(), objects -> new Folders(objects)
+                        .intactRevision(folder, folders.lastSaveStart(folder)))
                 .thenCompose(found -> found.isPresent()
                         ? completedFuture(null)
                         : leader.confirm().thenRun(() -> {

@@ -60,7 +60,7 @@ final class PartitionCopy {
         this.undo = undo;
         this.services = services;
         this.formatVersion = formatVersion;
-        this.writer = new ListWriter(Generations.folder(leader.origin()));
+        this.writer = new ListWriter(services.folders(), Generations.folder(leader.origin()));
         this.replacedObjects = new ReplacedObjects(services);
     }
 

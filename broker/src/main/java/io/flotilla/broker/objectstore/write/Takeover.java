@@ -91,7 +91,7 @@ final class Takeover implements Job {
         List<Listed> outranking = new ArrayList<>();
         for (String folder :
                 List.of(Backups.manifestFolder(origin), Generations.folder(origin), UndoList.folder(origin))) {
-            outranking.addAll(Folders.fromTerm(new Folders(store).listAll(folder), leader.term()));
+            outranking.addAll(new Folders(store).fromTerm(folder, leader.term()));
         }
         return new Found(StoredHistory.read(store, origin, ownEndOffset), outranking);
     }

@@ -3,6 +3,7 @@ package io.flotilla.broker.objectstore.write;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.ListWriter;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.undo.Loans;
@@ -18,6 +19,7 @@ public record TierServices(
         Environment environment,
         MetadataCache metadata,
         StoreCalls store,
+        FolderWriter folders,
         TierSettings settings,
         TierMetrics metrics,
         StoreLosses losses,

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.objectstore.generation.SupersededHistory;
@@ -202,7 +203,8 @@ final class UndoWindow implements Job {
     private CompletableFuture<Void> save(UndoList next) {
         Revision revision = services.revision(leader.term(), ++saves);
         return call(store -> {
-                    next.save(store, leader.origin(), revision);
+                    services.folders()
+                            .save(store, UndoList.folder(leader.origin()), revision, Folders.encode(next::write));
                     return next;
                 })
                 .thenAccept(saved -> list = saved);

@@ -48,7 +48,6 @@ final class BackupsTest {
     void aDeposedLeadersLateSaveReplacesNothing() throws IOException {
         backups.savePartition(ORIGIN, new Revision(9, 50), partition(0, 1));
         backups.savePartition(ORIGIN, new Revision(10, 60), partition(5, 3));
-        assertThat(store.list("", "").objects()).hasSize(1);
 
         backups.savePartition(ORIGIN, new Revision(9, 55), partition(0, 2));
         assertThat(backups.partition(ORIGIN)).isEqualTo(partition(5, 3));
@@ -115,6 +114,6 @@ final class BackupsTest {
 
     private void saveTopic(int number) throws IOException {
         SavedTopic topic = SavedTopic.builder().name("topic-" + number).build();
-        backups.saveTopic(ORIGIN.clusterId(), new UUID(1, number), new Revision(1, 1), topic);
+        backups.saveTopic(new FolderWriter(0), ORIGIN.clusterId(), new UUID(1, number), new Revision(1, 1), topic);
     }
 }

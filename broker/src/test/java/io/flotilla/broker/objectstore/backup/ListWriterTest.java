@@ -37,7 +37,8 @@ final class ListWriterTest {
 
     private final CountingStore store = new CountingStore();
     private final List<RemoteObject> objects = new ArrayList<>();
-    private ListWriter writer = new ListWriter(FOLDER);
+    private final FolderWriter folders = new FolderWriter(Long.MAX_VALUE);
+    private ListWriter writer = new ListWriter(folders, FOLDER);
     private int term = 1;
     private long saves;
     private long endOffset;
@@ -69,6 +70,7 @@ final class ListWriterTest {
         public Page list(String prefix, String after) {
             return new Page(
                     objects.subMap(prefix, prefix + "~").entrySet().stream()
+                            .filter(entry -> entry.getKey().compareTo(after) > 0)
                             .map(entry -> new Listed(entry.getKey(), entry.getValue().length))
                             .toList(),
                     false);
@@ -121,6 +123,9 @@ final class ListWriterTest {
         writer.save(store, new Revision(term, ++saves), objects, maxInline, (out, inline) -> new SavedPartition(
                         0, Manifest.EMPTY.withObjects(inline))
                 .write(out));
+        for (String folder : folders.dueFolders(0)) {
+            folders.sweep(store, folder, 0);
+        }
     }
 
     private List<RemoteObject> saved() throws IOException {
@@ -176,7 +181,7 @@ final class ListWriterTest {
                 objects.remove(0);
             } else if (action == 40) {
                 term++;
-                writer = new ListWriter(FOLDER);
+                writer = new ListWriter(folders, FOLDER);
             } else {
                 upload(100);
             }
@@ -192,7 +197,7 @@ final class ListWriterTest {
         ListWriter deposed = writer;
         save(4);
         term = 2;
-        writer = new ListWriter(FOLDER);
+        writer = new ListWriter(folders, FOLDER);
         save(4);
         List<RemoteObject> newest = List.copyOf(objects);
         term = 1;
@@ -209,7 +214,7 @@ final class ListWriterTest {
         save(4);
         store.objects.keySet().removeIf(key -> key.contains(".parts/"));
         assertThatThrownBy(this::saved).isInstanceOf(CorruptObjectException.class);
-        assertThat(new Folders(store).intactRevision(FOLDER)).isEmpty();
+        assertThat(new Folders(store).intactRevision(FOLDER, "")).isEmpty();
 
         writer.forget();
         save(4);

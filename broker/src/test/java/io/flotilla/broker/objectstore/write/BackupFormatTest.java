@@ -3,6 +3,7 @@ package io.flotilla.broker.objectstore.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.Revision;
@@ -56,6 +57,7 @@ final class BackupFormatTest {
             .map(cause -> new DeletedRange(1_000, cause, 2, 5, true, List.of(TIERED), List.of(new EpochStart(1, 0))))
             .toList());
 
+    private final FolderWriter writer = new FolderWriter(0);
     private ObjectStore store;
 
     @BeforeEach
@@ -76,7 +78,8 @@ final class BackupFormatTest {
         assertThat(topic().name()).isEqualTo("from-file-copy");
 
         Revision next = new Revision(9, 900);
-        backups.saveCluster(CLUSTER, ID, next, clusterWith("next"));
+        backups.saveCluster(writer, CLUSTER, ID, next, clusterWith("next"));
+        writer.sweep(store, STATE, 0);
         assertThat(topic().name()).isEqualTo("next");
 
         store.delete(List.of(STATE + next));
@@ -85,7 +88,7 @@ final class BackupFormatTest {
 
     @Test
     void offsetsKeepTheirRewindAndTopicsTheirChosenLag() throws IOException {
-        assertThat(OffsetFolders.read(store, OFFSETS)).containsExactly(REWOUND);
+        assertThat(OffsetFolders.read(store, writer, OFFSETS)).containsExactly(REWOUND);
         assertThat(topic().lagsByChoice()).isTrue();
     }
 
@@ -122,16 +125,17 @@ final class BackupFormatTest {
 
     private static Map<String, byte[]> write() throws IOException {
         ObjectStore store = emptyStore();
+        FolderWriter writer = new FolderWriter(0);
         Revision behind = new Revision(2, 50);
-        new Backups(store).saveCluster(CLUSTER, ID, new Revision(1, 100), clusterWith("superseded"));
+        new Backups(store).saveCluster(writer, CLUSTER, ID, new Revision(1, 100), clusterWith("superseded"));
         String ahead = STATE + new Revision(1, 100);
         ByteBuffer saved = store.get(ahead, 0, 1 << 20);
         store.put(
                 STATE + "-superseded." + new Revision(1, 100),
                 ObjectStore.Content.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(saved))));
-        new Backups(store).saveCluster(CLUSTER, ID, behind, clusterWith("from-file-copy"));
+        new Backups(store).saveCluster(writer, CLUSTER, ID, behind, clusterWith("from-file-copy"));
 
-        OffsetFolders.save(store, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true, false));
+        OffsetFolders.save(store, writer, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true, false));
         DELETIONS.save(store, ORIGIN, behind);
         Generation both = Generation.EMPTY.plus(TIERED, 1, 0, 0).plus(COPIED, 1, 0, 0);
         SavedGeneration joined = new SavedGeneration(1, 1_000, both, true, Set.of(TIERED.nonce()));

@@ -40,6 +40,7 @@ final class BackupFormat {
             out.println("`flotilla topic restore TOPIC --as NAME --with-deleted` can still undo:");
             undoable(backup).print(out, false);
         }
+        backup.advice().forEach(advice -> out.println("advice: " + Escapes.line(advice)));
         List<String> problems = backup.problems();
         problems.stream().limit(MAX_PROBLEMS).forEach(problem -> out.println("problem: " + Escapes.line(problem)));
         if (problems.size() > MAX_PROBLEMS) {
@@ -93,7 +94,9 @@ final class BackupFormat {
                 "undoable",
                 undoable(backup).rows(),
                 "problems",
-                backup.problems());
+                backup.problems(),
+                "advice",
+                backup.advice());
     }
 
     private static Map<String, Object> json(TopicBackup topic) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param groupsLagMs of groups' progress
  * @param topics the worst first, then by name
  * @param undoable the deletions that a restore can still undo, by topic and cause
+ * @param advice what an operator should know, although the backup works
  */
 public record ClusterBackup(
         boolean hasStore,
@@ -40,7 +41,8 @@ public record ClusterBackup(
         boolean savesUsers,
         List<TopicBackup> topics,
         List<Deletion> undoable,
-        List<String> brokerProblems) {
+        List<String> brokerProblems,
+        List<String> advice) {
     public static final String NO_STORE =
             "Nothing is saved, because this cluster has no object store. Set remote.log.storage.system.enable=true and"
                     + " remote.storage.url on every broker.";
@@ -78,7 +80,20 @@ public record ClusterBackup(
                 leader.savesUsers(),
                 merge(leader.topics(), answers),
                 mergeUndoable(answers),
-                problems);
+                problems,
+                advice(survey));
+    }
+
+    private static List<String> advice(BrokerSurvey<DescribeBackupResponse> survey) {
+        List<String> advice = new ArrayList<>();
+        survey.answers().forEach((id, answer) -> answer.alerts().stream()
+                .filter(ClusterBackup::isAdvice)
+                .forEach(alert -> advice.add("broker " + id + ": " + alert.message())));
+        return advice;
+    }
+
+    private static boolean isAdvice(DescribeBackupResponse.Alert alert) {
+        return alert.kind().equals("STORE_REFUSES_DELETIONS");
     }
 
     private static List<String> brokerProblems(BrokerSurvey<DescribeBackupResponse> survey) {
@@ -88,7 +103,7 @@ public record ClusterBackup(
                 problems.add("broker " + id + " " + answer.problem());
             }
             answer.alerts().stream()
-                    .filter(alert -> alert.partition().isEmpty())
+                    .filter(alert -> alert.partition().isEmpty() && !isAdvice(alert))
                     .forEach(alert -> problems.add("broker " + id + ": " + alert.message()));
         });
         survey.failures()

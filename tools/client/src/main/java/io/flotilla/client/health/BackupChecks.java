@@ -43,6 +43,7 @@ final class BackupChecks {
                         Kind.BACKUP_STOPPED,
                         Kind.STORE_CREDENTIAL_EXPIRING,
                         Kind.STORE_LOST_OBJECTS,
+                        Kind.STORE_REFUSES_DELETIONS,
                         Kind.TOPIC_ONLY_IN_STORE)
                 .flatMap(kind -> summarize(kind, reports(cluster, kind)));
         return Stream.concat(problems, superseded(reports(cluster, Kind.HISTORY_SUPERSEDED)));

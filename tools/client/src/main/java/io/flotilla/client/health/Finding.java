@@ -138,6 +138,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "Look for large compacted topics and segments with `flotilla topic list`, or raise the total; see docs/operate/teams.md."),
         STRAY_LOGS(Severity.INFO, ""),
         STORE_LOST_OBJECTS(Severity.INFO, "Brokers save again what they still have. " + Kind.CHECK_BUCKET),
+        STORE_REFUSES_DELETIONS(
+                Severity.INFO,
+                "Brokers retry at each sweep. Unless the bucket is immutable on purpose, check its holds, leases and permissions."),
         HISTORY_SUPERSEDED(Severity.INFO, "Uploads continue. See docs/operate/backups.md."),
         TOPIC_ONLY_IN_STORE(
                 Severity.INFO, "A restored tiered topic still reads those objects. See docs/operate/backups.md."),

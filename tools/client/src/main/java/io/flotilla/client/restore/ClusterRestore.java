@@ -151,15 +151,18 @@ public final class ClusterRestore {
     private RestoreClusterResponse ask(boolean beforeTopics, boolean afterTopics) {
         RestoreClusterRequest request = new RestoreClusterRequest(
                 source.clusterId(), source.backupId(), beforeTopics, afterTopics, restore.options.supersededMs());
-        return client.retrying(() -> {
-            RestoreClusterResponse response = client.call(request);
-            client.check(
-                    response.errorCode(),
-                    "restoring the cluster's state",
-                    response.errorMessage(),
-                    Operation.ALTER.onCluster());
-            restore.problems().addAll(response.problems());
-            return response;
-        });
+        restore.showStep(afterTopics ? 1 : 0, "reading the cluster's state");
+        RestoreClusterResponse state = LongRequests.call(
+                client,
+                request,
+                RestoreClusterResponse::progress,
+                restore::showDetail,
+                response -> client.check(
+                        response.errorCode(),
+                        "restoring the cluster's state",
+                        response.errorMessage(),
+                        Operation.ALTER.onCluster()));
+        restore.problems().addAll(state.problems());
+        return state;
     }
 }

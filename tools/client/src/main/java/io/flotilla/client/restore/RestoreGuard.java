@@ -112,12 +112,17 @@ public final class RestoreGuard {
                         .filter(topic -> !SavedTopics.isSchemas(topic))
                         .map(topic -> new CheckRestoreRequest.Topic(topic.name(), topic.topicId()))
                         .toList());
-        return client.retrying(() -> {
-            CheckRestoreResponse response = client.call(request);
-            client.check(
-                    response.errorCode(), "checking the restore", response.errorMessage(), Operation.ALTER.onCluster());
-            return response;
-        });
+        restore.showStep(0, "checking the restore");
+        return LongRequests.call(
+                client,
+                request,
+                CheckRestoreResponse::progress,
+                restore::showDetail,
+                response -> client.check(
+                        response.errorCode(),
+                        "checking the restore",
+                        response.errorMessage(),
+                        Operation.ALTER.onCluster()));
     }
 
     /** Records the restore as finished, unless a step failed that repeating it can complete. */

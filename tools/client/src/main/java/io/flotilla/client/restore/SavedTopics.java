@@ -70,8 +70,7 @@ public record SavedTopics(
     }
 
     private static ListSavedTopicsResponse page(KafkaClient client, ListSavedTopicsRequest request) {
-        return client.retrying(() -> {
-            ListSavedTopicsResponse response = client.call(request);
+        return LongRequests.call(client, request, ListSavedTopicsResponse::progress, progress -> {}, response -> {
             boolean named = !request.name().isEmpty();
             if (named && response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
                 throw ClientException.fatal(
@@ -83,7 +82,6 @@ public record SavedTopics(
                     response.errorCode(),
                     named ? "restoring topic " + request.name() : "listing saved topics",
                     response.errorMessage());
-            return response;
         });
     }
 

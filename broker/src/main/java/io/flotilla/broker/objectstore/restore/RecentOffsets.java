@@ -1,0 +1,42 @@
+package io.flotilla.broker.objectstore.restore;
+
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Keeps the saved offsets that a restore has read, because each of its requests needs all of them. A restore's first request calls
+ * {@link #forget}, so it never gets an earlier restore's. Offsets that are older than the records only repeat work. Runs on the loop of the
+ * {@link StoreJobs}.
+ */
+public final class RecentOffsets {
+    private record Source(String clusterId, long supersededMs) {}
+
+    private final Map<Source, CompletableFuture<List<Folder>>> readings = new HashMap<>();
+    private boolean isUsed;
+
+    /** Reads all folders of a cluster, unless an earlier request has, or still does. */
+    public CompletableFuture<List<Folder>> read(StoreJob job, String clusterId, long supersededMs) {
+        isUsed = true;
+        readings.values().removeIf(CompletableFuture::isCompletedExceptionally);
+        return readings.computeIfAbsent(
+                new Source(clusterId, supersededMs),
+                source -> job.run(store -> OffsetFolders.readAll(store, clusterId, supersededMs)));
+    }
+
+    public void forget() {
+        readings.clear();
+    }
+
+    /** Frees the memory if no request has come since the last call, and none was reading then. */
+    public void forgetIfIdle() {
+        boolean isReading = !readings.values().stream().allMatch(CompletableFuture::isDone);
+        if (!isUsed && !isReading) {
+            forget();
+        }
+        isUsed = isReading;
+    }
+}
