@@ -18,7 +18,7 @@ final class LeaderImbalance {
         TOLERABLE,
         /** They are too uneven, and the round left them alone. */
         UNEVEN,
-        /** The round evened them out, and its moves have not ended. */
+        /** They must even out, and no round has finished that yet. */
         EVENING
     }
 

@@ -47,7 +47,7 @@ record Round(
             OptionalLong.of(0),
             LeaderImbalance.State.TOLERABLE);
 
-    /** What a round aims for; see {@link Planner.Scope}. A broker without replicas gets its share of the leaders in any case. */
+    /** What a round aims for; see {@link Planner.Scope}. While a broker joins or leaves, the leaders even out in any case. */
     record Goals(boolean balanceReplicas, int imbalancePercent, boolean evenLeaders) {}
 
     /** Plans as many moves as {@code replica.rebalance.concurrent.moves} leaves room for. */
@@ -56,7 +56,9 @@ record Round(
         List<PartitionLoad> pending =
                 load.partitions().stream().filter(PartitionLoad::moving).toList();
         int moving = (int) pending.stream().filter(situation::isProgressing).count();
-        boolean evenLeaders = goals.evenLeaders() || (goals.balanceReplicas() && Planner.hasEmptyBroker(load));
+        boolean evenLeaders = goals.evenLeaders()
+                || Planner.hasLeavingBroker(load)
+                || (goals.balanceReplicas() && Planner.hasEmptyBroker(load));
         Plan plan = Planner.plan(
                 load,
                 new Planner.Scope(
@@ -83,7 +85,7 @@ record Round(
                         .max()
                         .orElse(0));
         LeaderImbalance.State leaders = LeaderImbalance.State.TOLERABLE;
-        if (evenLeaders && (moving > 0 || !targets.isEmpty())) {
+        if (evenLeaders && (!goals.balanceReplicas() || moving > 0 || !targets.isEmpty())) {
             leaders = LeaderImbalance.State.EVENING;
         } else if (goals.balanceReplicas() && Planner.hasUnevenLeaders(load)) {
             leaders = LeaderImbalance.State.UNEVEN;

@@ -117,6 +117,18 @@ class BalancerTest {
     }
 
     @Test
+    void leadersEvenOutRightAfterADecommission() {
+        cluster.start(4);
+        create("orders", 24);
+        cluster.run(15_000);
+
+        set(4, DECOMMISSIONING);
+
+        cluster.runUntil(() -> replicas(4) == 0);
+        cluster.runUntil(() -> IntStream.rangeClosed(1, 3).allMatch(id -> leaders(id) == 8));
+    }
+
+    @Test
     void aCordonedBrokerGetsOnlyReplicasThatAnAssignmentNames() {
         cluster.start(4);
         // The balancer's last survey of the disks predates the cordon.

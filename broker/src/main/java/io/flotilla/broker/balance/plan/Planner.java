@@ -50,6 +50,12 @@ public final class Planner {
                         && broker.directories().stream().anyMatch(DirectoryLoad::takesReplicas));
     }
 
+    /** Whether a broker is being decommissioned or is gone, and still has replicas. */
+    public static boolean hasLeavingBroker(ClusterLoad cluster) {
+        return cluster.brokers().stream().filter(BrokerLoad::isLeaving).anyMatch(broker -> cluster.partitions().stream()
+                .anyMatch(partition -> partition.replicas().contains(broker.id())));
+    }
+
     public static Plan plan(ClusterLoad cluster, Scope scope) {
         Layout layout = new Layout(cluster, scope.maxMoves());
         Repairs repairs = new Repairs(layout);
