@@ -1,5 +1,6 @@
 package io.flotilla.sim.workloads;
 
+import io.flotilla.broker.balance.plan.Plan.Reason;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.sim.cluster.Health;
 import io.flotilla.sim.cluster.SimCluster;
@@ -14,6 +15,7 @@ import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RebalanceResponse;
 import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.wire.message.SetBrokerStateResponse;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -143,8 +145,23 @@ public final class BalanceWorkload implements Workload {
                     && plan.moves().stream()
                             .allMatch(move -> health.isUnfitAfterFault(
                                     cluster.broker(move.target().get(0))));
+            if (!done && plan != null && startsWithEveningLeaders(plan)) {
+                client.call(
+                        anyBroker(),
+                        new RebalanceRequest(false, false, 0),
+                        RebalanceResponse.class,
+                        TIMEOUT_MS,
+                        started -> {});
+            }
             report(done ? null : "the balancer still has moves: " + plan);
         });
+    }
+
+    /** The balancer tolerates uneven leaders for a while, so the operator asks for these moves. It must make the more urgent ones itself. */
+    private static boolean startsWithEveningLeaders(RebalanceResponse plan) {
+        return !plan.moves().isEmpty()
+                && List.of(Reason.LEADER_COUNT.label(), Reason.LEADER_TRAFFIC.label())
+                        .contains(plan.moves().get(0).reason());
     }
 
     private void report(@Nullable String problem) {
