@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,26 +37,33 @@ public final class FolderWriter {
             return key.substring(0, key.length() - 1);
         }
 
+        boolean follows(Save earlier) {
+            return earlier.revision.term() == revision.term() && earlier.key.compareTo(key) <= 0;
+        }
+
         /** Later saves need only this one's parts, and those that they write themselves. */
         boolean frees(String part) {
             return parts != null && !parts.contains(part) && part.compareTo(Folders.folderOf(part) + revision) < 0;
         }
     }
 
-    private final long sweepIntervalMs;
-
-    // All guarded by this, and sorted so that simulations repeat. A folder leaves once a sweep finds it idle and
-    // without leftovers.
-    private final Map<String, Save> saves = new TreeMap<>();
-    private final Map<String, Sweep> sweeps = new TreeMap<>();
-
-    /** By folder, why the store has refused a deletion. */
-    private final Map<String, String> refusals = new TreeMap<>();
-
-    private long saveCount;
-
-    /** A folder's last sweep, and the save that was its last then. */
+    /** When a sweep began, in monotonic time, and the folder's last save then. */
     private record Sweep(long startedMs, Save save) {}
+
+    /**
+     * What this broker knows of a folder.
+     *
+     * @param sweep the last one; null while the first of the term is due
+     * @param refusal why the store has refused a deletion; null once a sweep has deleted everything
+     */
+    private record State(
+            Save save, @Nullable Sweep sweep, @Nullable String refusal) {}
+
+    private final long sweepIntervalMs;
+    private final AtomicLong saveCount = new AtomicLong();
+
+    /** By folder. A folder leaves once a sweep finds it idle and without leftovers. */
+    private final Map<String, State> states = new ConcurrentHashMap<>();
 
     public FolderWriter(long sweepIntervalMs) {
         this.sweepIntervalMs = sweepIntervalMs;
@@ -67,7 +76,9 @@ public final class FolderWriter {
 
     boolean save(ObjectStore store, String folder, Revision revision, byte[] bytes, @Nullable Set<String> parts)
             throws ObjectStoreException {
-        Save save = new Save(revision, folder + nextName(revision), parts);
+        // An immutable bucket refuses overwrites, so each save gets its own key, even at the same position.
+        saveCount.incrementAndGet();
+        Save save = new Save(revision, folder + latest(revision), parts);
         new Folders(store).put(save.key(), bytes);
         Save previous = replace(folder, save);
 
@@ -88,59 +99,51 @@ public final class FolderWriter {
         return isNewest;
     }
 
-    /** An immutable bucket refuses overwrites, so each save gets its own key, even at the same position. */
-    private synchronized Revision nextName(Revision revision) {
-        saveCount++;
-        return latest(revision);
-    }
-
     /** No save of this revision so far has a later name. */
-    public synchronized Revision latest(Revision revision) {
+    public Revision latest(Revision revision) {
         return revision.startedMs() == 0
                 ? revision
-                : new Revision(revision.term(), revision.position(), revision.startedMs() + saveCount);
+                : new Revision(revision.term(), revision.position(), revision.startedMs() + saveCount.get());
     }
 
     /** Returns the previous save of this term. Without one, others may have saved in the folder, so its sweep becomes due. */
-    private synchronized @Nullable Save replace(String folder, Save save) {
-        Save previous = saves.put(folder, save);
-        if (previous != null
-                && previous.revision().term() == save.revision().term()
-                && previous.key().compareTo(save.key()) <= 0) {
-            return previous;
-        }
-        sweeps.remove(folder);
-        return null;
+    private @Nullable Save replace(String folder, Save save) {
+        State before = states.get(folder);
+        Save previous = before != null && save.follows(before.save()) ? before.save() : null;
+        states.merge(
+                folder,
+                new State(save, null, null),
+                (old, fresh) -> new State(save, previous == null ? null : old.sweep(), old.refusal()));
+        return previous;
     }
 
     /** The key after which a listing finds this broker's last save and all later ones; empty if it remembers none. */
-    public synchronized String lastSaveStart(String folder) {
-        Save save = saves.get(folder);
-        return save == null ? "" : save.start();
+    public String lastSaveStart(String folder) {
+        State state = states.get(folder);
+        return state == null ? "" : state.save().start();
     }
 
-    /** The folders whose sweep is due at a monotonic time. */
-    public synchronized List<String> dueFolders(long nowMs) {
-        return saves.keySet().stream()
-                .filter(folder -> {
-                    Sweep last = sweeps.get(folder);
+    /** The folders whose sweep is due at a monotonic time, in order. */
+    public List<String> dueFolders(long nowMs) {
+        return states.entrySet().stream()
+                .filter(entry -> {
+                    Sweep last = entry.getValue().sweep();
                     return last == null || nowMs - last.startedMs() >= sweepIntervalMs;
                 })
+                .map(Map.Entry::getKey)
+                .sorted()
                 .toList();
     }
 
     /** Deletes what the folder's last save does not need. It stops at the first failure, and resumes after the sweep interval. */
     public void sweep(ObjectStore store, String folder, long nowMs) throws ObjectStoreException {
-        Save save;
-        boolean isIdle;
-        synchronized (this) {
-            save = saves.get(folder);
-            if (save == null) {
-                return;
-            }
-            Sweep last = sweeps.put(folder, new Sweep(nowMs, save));
-            isIdle = last != null && last.save().equals(save);
+        State before = states.get(folder);
+        if (before == null) {
+            return;
         }
+        Save save = before.save();
+        // If a save has come between, the sweep stays due.
+        states.replace(folder, before, new State(save, new Sweep(nowMs, save), before.refusal()));
         List<Listed> current = Listings.current(store, folder, store.list(folder, save.start()));
         if (current.isEmpty()) {
             // The topic was deleted, or the store has lost the save. Then an audit must not settle for a leftover.
@@ -151,26 +154,22 @@ public final class FolderWriter {
             forget(folder, save);
         } else if (deleteAll(store, folder, folder, key -> key.compareTo(save.key()) < 0)
                 && (save.parts() == null || deleteAll(store, folder, ListPart.folder(folder), save::frees))) {
-            synchronized (this) {
-                refusals.remove(folder);
-            }
-            if (isIdle) {
+            setRefusal(folder, null);
+            if (before.sweep() != null && before.sweep().save().equals(save)) {
                 forget(folder, save);
             }
         }
     }
 
     /** Otherwise the newest revision is a successor's, which sweeps the folder itself. */
-    private synchronized boolean isOwn(String folder, String newestKey) {
-        Save save = saves.get(folder);
-        return save != null && newestKey.compareTo(save.key()) <= 0;
+    private boolean isOwn(String folder, String newestKey) {
+        State state = states.get(folder);
+        return state != null && newestKey.compareTo(state.save().key()) <= 0;
     }
 
-    private synchronized void forget(String folder, Save save) {
-        if (saves.remove(folder, save)) {
-            sweeps.remove(folder);
-            refusals.remove(folder);
-        }
+    /** Keeps a folder that has had another save since. */
+    private void forget(String folder, Save save) {
+        states.computeIfPresent(folder, (same, state) -> state.save().equals(save) ? null : state);
     }
 
     private boolean deleteAll(ObjectStore store, String folder, String prefix, Predicate<String> isUnneeded)
@@ -200,26 +199,29 @@ public final class FolderWriter {
             return true;
         } catch (ObjectStoreException e) {
             if (!e.isRetriable()) {
-                noteRefusal(folder, String.valueOf(e.getMessage()));
+                if (refusals().findAny().isEmpty()) {
+                    LOG.warn("The object store refuses to delete old revisions. Backups continue. {}", e.getMessage());
+                }
+                setRefusal(folder, String.valueOf(e.getMessage()));
             }
             return false;
         }
     }
 
-    private synchronized void noteRefusal(String folder, String reason) {
-        if (refusals.isEmpty()) {
-            LOG.warn("The object store refuses to delete old revisions. Backups continue. {}", reason);
-        }
-        if (saves.containsKey(folder)) {
-            refusals.put(folder, reason);
-        }
+    private void setRefusal(String folder, @Nullable String refusal) {
+        states.computeIfPresent(folder, (same, state) -> new State(state.save(), state.sweep(), refusal));
+    }
+
+    private Stream<String> refusals() {
+        return states.values().stream().flatMap(state -> Stream.ofNullable(state.refusal()));
     }
 
     /** Describes the leftovers for an operator, if the store has refused to delete any. */
-    public synchronized Optional<String> leftovers() {
-        return refusals.values().stream()
+    public Optional<String> leftovers() {
+        List<String> reasons = refusals().sorted().toList();
+        return reasons.stream()
                 .findFirst()
                 .map(reason -> "backups continue, but the store refuses to delete old revisions in %d %s. %s"
-                        .formatted(refusals.size(), refusals.size() == 1 ? "folder" : "folders", reason));
+                        .formatted(reasons.size(), reasons.size() == 1 ? "folder" : "folders", reason));
     }
 }

@@ -84,11 +84,13 @@ public record ClusterBackup(
                 advice(survey));
     }
 
+    /** One line for each broker, although each of its partitions may report. */
     private static List<String> advice(BrokerSurvey<DescribeBackupResponse> survey) {
         List<String> advice = new ArrayList<>();
         survey.answers().forEach((id, answer) -> answer.alerts().stream()
                 .filter(ClusterBackup::isAdvice)
-                .forEach(alert -> advice.add("broker " + id + ": " + alert.message())));
+                .min(Comparator.comparing(DescribeBackupResponse.Alert::partition))
+                .ifPresent(alert -> advice.add("broker " + id + ": " + alert.message())));
         return advice;
     }
 
