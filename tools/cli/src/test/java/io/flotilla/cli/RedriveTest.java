@@ -221,6 +221,20 @@ class RedriveTest {
     }
 
     @Test
+    void aJobThatDiedOnAPrimaryAndOnItsStandbyIsSentOnce() {
+        produce(name, Stream.of(new NewRecord(null, null, List.of(), 1, 7L)));
+        String checksum = DeadLetterHeaders.checksum(new Record(0, 7, null, null, List.of()));
+        for (String cluster : List.of("the primary's id", topicId)) {
+            topicId = cluster;
+            List<RecordHeader> headers = new ArrayList<>(letter(name, 0, null).headers());
+            headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, checksum));
+            produce("dlq." + name, Stream.of(new NewRecord(null, null, headers, 0, null)));
+        }
+
+        assertThat(succeeds("group redrive @ --yes")).contains("Sent 1 job.");
+    }
+
+    @Test
     void anOlderLetterWithoutACopyWaitsForADecision() {
         topicId = "";
         produce(name, Stream.of(job("a"), job("b"), job("c")));

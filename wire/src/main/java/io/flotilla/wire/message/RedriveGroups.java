@@ -1,5 +1,7 @@
 package io.flotilla.wire.message;
 
+import java.util.stream.Stream;
+
 /**
  * Names the consumer groups whose offsets say which dead letters a redrive has sent. Brokers never expire these offsets, because the
  * next redrive would send the letters again.
@@ -17,6 +19,11 @@ public final class RedriveGroups {
     /** Returns the share group of a group that this class {@linkplain #includes includes}. */
     public static String shareGroupOf(String group) {
         return group.substring(0, group.length() - SUFFIX.length());
+    }
+
+    /** Returns a group's id, and that of its share group if this class {@linkplain #includes includes} it. */
+    public static Stream<String> withShareGroup(String group) {
+        return includes(group) ? Stream.of(group, shareGroupOf(group)) : Stream.of(group);
     }
 
     public static boolean includes(String group) {

@@ -10,6 +10,7 @@ import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
+import io.flotilla.wire.message.RedriveGroups;
 import io.flotilla.wire.message.ReturnProgress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ final class SourceGroups {
         }
         return Futures.gather(source.cluster().brokers(), broker -> broker.call(
                                 ListGroupsRequest.builder().build())
-                        .thenCompose(listed -> services.matching(link, pattern, groups.withOffsets(broker, listed)))
+                        .thenCompose(listed -> matching(services, link, pattern, groups.withOffsets(broker, listed)))
                         .thenCompose(ids -> groups.fetch(broker, new ArrayDeque<>(ids)))
                         .exceptionally(failure -> {
                             groups.failures.put(
@@ -85,6 +86,15 @@ final class SourceGroups {
                             return null;
                         }))
                 .thenApply(all -> groups);
+    }
+
+    /** A redrive's group also goes with its queue. Without it, a redrive here would send the old letters again. */
+    private static CompletableFuture<List<String>> matching(
+            LinkServices services, String link, String pattern, List<String> ids) {
+        List<String> names = ids.stream().flatMap(RedriveGroups::withShareGroup).toList();
+        return services.matching(link, pattern, names).thenApply(Set::copyOf).thenApply(matched -> ids.stream()
+                .filter(id -> RedriveGroups.withShareGroup(id).anyMatch(matched::contains))
+                .toList());
     }
 
     /** Whether the group has members at the source. */

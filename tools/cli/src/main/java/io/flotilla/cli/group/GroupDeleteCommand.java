@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -94,13 +95,18 @@ final class GroupDeleteCommand implements Runnable {
                     + " did not report idle times; try again, or upgrade them if they run 0.3.0 or older");
         }
         Map<String, Duration> idleTimes = known.byGroup();
-        List<Listed> matches = all.stream()
-                .filter(group -> group.state().equals("Empty") && !RedriveGroups.includes(group.id()))
+        List<Listed> selected = all.stream()
+                .filter(group -> group.state().equals("Empty"))
                 .filter(group ->
                         patterns.isEmpty() || patterns.stream().anyMatch(pattern -> pattern.matches(group.id())))
                 .filter(group -> minIdle == null
                         || (idleTimes.containsKey(group.id())
                                 && idleTimes.get(group.id()).compareTo(minIdle) >= 0))
+                .toList();
+        // Without its group, a redrive sends old letters again, unless a link brings the group back.
+        Set<String> mirrored = MirroredRedrives.among(client, selected);
+        List<Listed> matches = selected.stream()
+                .filter(group -> !RedriveGroups.includes(group.id()) || mirrored.contains(group.id()))
                 .toList();
         if (minIdle == null) {
             warnOfRecentUse(matches, idleTimes);

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes a letter that a new leader wrote again. In doubt a letter counts as new, so that no job is lost. For one thread. */
+/** Recognizes a letter that a new leader or a promoted standby wrote again. In doubt a letter counts as new, so that no job is lost. For one thread. */
 final class RecentLetters {
     private static final int MAX_LETTERS = 20_000;
     /** A later letter means that the job failed again, as after a seek. */
@@ -18,7 +18,8 @@ final class RecentLetters {
             Record copy = letter.copy();
             return new Key(
                     letter.origin(),
-                    letter.topicId(),
+                    // A mirror has the same jobs under another topic id.
+                    letter.checksum().isEmpty() ? letter.topicId() : "",
                     letter.checksum(),
                     copy == null ? 0 : Objects.hash(copy.key(), copy.value()));
         }
