@@ -21,8 +21,10 @@ request
   rewinds         []Rewind tag 0   # a failover: all groups go back to their safe offsets in these mirrors. Since format version 8
     topicId       uuid
     logStarts     []int64        # by partition; 0 if unknown
+  newestQueues    []uuid tag 1   # a failover with the newest offsets: all queues take their newest state in these mirrors
 response
   errorCode       int16
   groupErrors     []int16        # one for each group; NON_EMPTY_GROUP if this cluster uses the group itself
   aheadGroups     []string tag 0 # those that have committed at the source what this cluster no longer copies. Since format version 5
   rewound         []int32 tag 1  # the partitions of __consumer_offsets whose groups this broker has rewound. Since format version 8
+  advanced        []int32 tag 2  # the partitions of __share_group_state whose queues this broker has given their newest state

@@ -48,7 +48,7 @@ response
         stableOffset  int64 = -1 tag 0 # the last stable offset here
         logStartOffset int64 = -1 tag 1
     hazards           []Hazard tag 0   # from the coordinating broker: what can give an application a wrong result
-      kind            string           # split_group, late_records, late_commits, return_behind, missing_schemas, waiting_topic, missing_denial, extra_acl, missing_topics, missing_state or missing_settings
+      kind            string           # split_group, late_records, late_commits, return_behind, missing_schemas, waiting_topic, missing_denial, extra_acl, missing_topics, missing_state, missing_settings or repeated_jobs
       name            string           # of the group or topic, or * for several
       message         string           # names it too, and says what to do
       topics          []string         # of split_group and missing_state: the mirrors whose promotion it fails
@@ -59,5 +59,5 @@ response
       rewinds         []Rewind
         topic         string
         partition     int32
-        offset        int64            # the newest copied one
+        offset        int64            # the newest copied one. For a share group, this and safeOffset count the finished offsets
         safeOffset    int64            # where a failover resumes; -1 if the group has committed here

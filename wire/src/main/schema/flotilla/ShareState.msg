@@ -38,12 +38,15 @@ request
   deletedTopics  []uuid
   deleteAll      bool
   copyRound      int64   tag 0   # of the mirror link that sends copies. Since format version 8
-  copies         []Copy  tag 1   # start offsets from the link's source. A request with copies has no other changes
+  copies         []Copy  tag 1   # progress from the link's source. A request with copies has no other changes
     topicId      uuid
     partition    int32
-    startOffset  int64
-    ifAbsent     bool            # it does not replace an earlier copy
+    startOffset  int64           # of the safe state
+    ifAbsent     bool            # it does not replace an earlier copy. A coordinator that reads newest ignores this beside it
     last         bool            # the mirror may open after this round
+    safe         bytes? = null tag 0   # a ShareSnapshotValue; null if the start offset says all
+    newest       bytes? = null tag 1   # a ShareSnapshotValue; null if it is the safe state
+  withStates     bool    tag 2   # list each position's state too
 
 response
   errorCode        int16
@@ -53,4 +56,6 @@ response
     startOffset    int64
     leaderEpoch    int32
     finishedCount  int64
+    state          bytes? = null tag 0   # a ShareSnapshotValue, if asked for
   usedTopics       []uuid tag 0   # they took no copies, because this cluster has used the group's state in them
+  tookStates       bool tag 1     # it stores more of a copy than the start offset, unlike release 0.7.0

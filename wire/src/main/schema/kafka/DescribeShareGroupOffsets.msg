@@ -7,6 +7,7 @@ request
     topics        []Topic?   # null for all
       topicName   string
       partitions  []int32
+  includeStates   bool tag 10000   # Flotilla's own, for mirror links
 
 response
   throttleTimeMs        int32
@@ -22,5 +23,6 @@ response
         lag             int64    1+ = -1 ignorable
         errorCode       int16
         errorMessage    string?     = null
+        state           bytes?      = null tag 10000   # a ShareSnapshotValue with the finished records and delivery counts; only with includeStates
     errorCode           int16
     errorMessage        string?     = null

@@ -21,3 +21,4 @@ data ShareSnapshotValue versions 0 flexible 0+
     deliveryCount        int16
   topicPartitions        int32    tag 10000   # how many the topic had when this state was created, or 0; not in Kafka
   copyRound              int64    tag 10001   # of the mirror link that copied this state, or 0; not in Kafka. Since format version 8
+  newest                 bytes?   = null tag 10002   # of a copied state: the source's later one, as a ShareSnapshotValue; not in Kafka

@@ -166,8 +166,8 @@ public final class Broker {
                 parts, controller.leader(), groups.coordinators(), shareState.coordinators(), tier.services());
         all.add(restore);
         all.add(new BackupStatusComponent(parts, tier, restore.state()));
-        MirrorLinkComponent links =
-                new MirrorLinkComponent(parts, controller.leader(), groups.coordinators(), shareState.offsets());
+        MirrorLinkComponent links = new MirrorLinkComponent(
+                parts, controller.leader(), groups.coordinators(), shareState.coordinators(), shareState.offsets());
         all.add(links);
         MirrorComponent mirrors = new MirrorComponent(parts, links.reports());
         all.add(mirrors);

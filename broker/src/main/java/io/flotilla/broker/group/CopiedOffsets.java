@@ -9,12 +9,13 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
-import io.flotilla.broker.group.offsets.SafeOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.resume.Progress;
+import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
@@ -93,14 +94,11 @@ final class CopiedOffsets {
         return Outcome.ofMany(records, result);
     }
 
-    /** What was safe stays safe, also if a round could not read the group, or a new metadata leader knows no safe offset yet. */
     private static SafeOffset safeOffset(CopyGroupOffsetsRequest.Offset source, @Nullable SafeOffset stored) {
-        SafeOffset safe = stored != null && stored.offset() >= source.safeOffset()
-                ? stored
-                : new SafeOffset(source.safeOffset(), source.safeMetadata());
-        return source.safeOffset() == SafeOffset.SAME || safe.offset() >= source.offset()
-                ? new SafeOffset(source.offset(), source.metadata())
-                : safe;
+        SafeOffset newest = new SafeOffset(source.offset(), source.metadata());
+        return source.safeOffset() == SafeOffset.SAME
+                ? newest
+                : Progress.safe(stored, new SafeOffset(source.safeOffset(), source.safeMetadata()), newest);
     }
 
     /** Has no leader epoch: the source's would make consumers wait for ever for one that high. */

@@ -5,7 +5,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.classic.Group;
 import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.broker.group.offsets.CommittedOffset;
-import io.flotilla.broker.group.offsets.SafeOffset;
+import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class AnswerLimit {
     /** One partition of a response. Its text belongs to the stored state. */
-    static final int PARTITION_BYTES = 56;
+    public static final int PARTITION_BYTES = 56;
 
     private final AtomicLong leftBytes;
 

@@ -15,12 +15,16 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists, resets and deletes a share group's state for an administrator. The caller checks that the group has no members. Thread-safe;
  * futures fail as those of {@link CoordinatorClient} do.
  */
 public final class ShareOffsets {
+    /** The states of one request. A busy partition's two states take up to 800 KB. */
+    private static final int MAX_COPY_BYTES = 1 << 20;
+
     private final CoordinatorClient coordinator;
     private final MetadataCache metadata;
     private final Supplier<CompletableFuture<Void>> refreshed;
@@ -30,8 +34,13 @@ public final class ShareOffsets {
      *
      * @param startOffset -1 if none is chosen yet
      * @param finishedCount the finished offsets above the start offset
+     * @param state null unless the caller asked for it, and the coordinator is newer than release 0.7.0
      */
-    public record Position(long startOffset, int leaderEpoch, long finishedCount) {
+    public record Position(
+            long startOffset,
+            int leaderEpoch,
+            long finishedCount,
+            @Nullable ShareState state) {
         /** Returns how many offsets below the partition's end await delivery or acknowledgement (KIP-1226). */
         public long lag(long endOffset) {
             return Math.max(0, endOffset - startOffset - finishedCount);
@@ -48,15 +57,25 @@ public final class ShareOffsets {
 
     /** Returns the group's position in each partition for which it has state. */
     public CompletableFuture<Map<PartitionId, Position>> list(String groupId) {
-        return callIfTopicExists(request(groupId).build()).thenApply(response -> {
-            Map<PartitionId, Position> positions = new LinkedHashMap<>();
-            for (ShareOffsetsResponse.Position one : response.positions()) {
-                positions.put(
-                        new PartitionId(one.topicId(), one.partition()),
-                        new Position(one.startOffset(), one.leaderEpoch(), one.finishedCount()));
-            }
-            return positions;
-        });
+        return list(groupId, false);
+    }
+
+    /** Like the shorter form; {@code withStates} adds each partition's whole state. */
+    public CompletableFuture<Map<PartitionId, Position>> list(String groupId, boolean withStates) {
+        return callIfTopicExists(request(groupId).withStates(withStates).build())
+                .thenApply(response -> {
+                    Map<PartitionId, Position> positions = new LinkedHashMap<>();
+                    for (ShareOffsetsResponse.Position one : response.positions()) {
+                        positions.put(
+                                new PartitionId(one.topicId(), one.partition()),
+                                new Position(
+                                        one.startOffset(),
+                                        one.leaderEpoch(),
+                                        one.finishedCount(),
+                                        one.state() == null ? null : ShareState.decode(one.state())));
+                    }
+                    return positions;
+                });
     }
 
     /** Sets start offsets and forgets all acknowledgements and delivery counts in those partitions. */
@@ -69,10 +88,24 @@ public final class ShareOffsets {
                 : call(request(groupId).resets(resets).build());
     }
 
-    /** Stores start offsets from a mirror link's source, at least one. Returns the topics that take none, because this cluster uses them. */
-    public CompletableFuture<List<UUID>> copy(String groupId, long round, List<ShareOffsetsRequest.Copy> copies) {
-        return call(request(groupId).copyRound(round).copies(copies).build())
-                .thenApply(ShareOffsetsResponse::usedTopics);
+    /** Stores the progress at a mirror link's source, in at least one partition. */
+    public CompletableFuture<ShareOffsetsResponse> copy(
+            String groupId, long round, List<ShareOffsetsRequest.Copy> copies) {
+        int count = 0;
+        for (long bytes = 0; count < copies.size() && bytes < MAX_COPY_BYTES; count++) {
+            bytes += length(copies.get(count).safe()) + length(copies.get(count).newest());
+        }
+        List<ShareOffsetsRequest.Copy> rest = copies.subList(count, copies.size());
+        return call(request(groupId)
+                        .copyRound(round)
+                        .copies(copies.subList(0, count))
+                        .build())
+                .thenCompose(response ->
+                        rest.isEmpty() ? CompletableFuture.completedFuture(response) : copy(groupId, round, rest));
+    }
+
+    private static int length(byte @Nullable [] state) {
+        return state == null ? 0 : state.length;
     }
 
     /** Deletes the group's state in these topics. */

@@ -11,6 +11,7 @@ import io.flotilla.broker.internaltopic.CoordinatorMachine;
 import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.ReadShareStateResponse;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -144,7 +146,9 @@ public final class ShareStateMachine implements CoordinatorMachine {
         String groupId = request.groupId();
         Map<PartitionId, Snapshot> partitions = partitionsOf(groupId);
         if (request.resets().isEmpty() && request.deletedTopics().isEmpty() && !request.deleteAll()) {
-            return Outcome.read(new ShareOffsetsResponse(ErrorCode.NONE.code(), positions(partitions), List.of()));
+            return Outcome.read(ShareOffsetsResponse.builder()
+                    .positions(positions(partitions, request.withStates()))
+                    .build());
         }
         Set<UUID> deleted = new HashSet<>(request.deletedTopics());
         List<MachineRecord> records = tombstones(groupId, topic -> request.deleteAll() || deleted.contains(topic));
@@ -161,13 +165,10 @@ public final class ShareStateMachine implements CoordinatorMachine {
             }
         }
         heap.require(request.groupId(), growth, false);
-        return Outcome.ofMany(records, new ShareOffsetsResponse(ErrorCode.NONE.code(), List.of(), List.of()));
+        return Outcome.ofMany(records, ShareOffsetsResponse.builder().build());
     }
 
-    /**
-     * Stores start offsets from a link's source, in the topics in which this cluster has neither delivered nor reset anything. A mirror's
-     * last round also rewrites the unchanged ones, so that no delayed request can follow it.
-     */
+    /** Stores the progress at a link's source, in the topics in which this cluster has neither delivered nor reset anything. */
     private Outcome<ShareOffsetsResponse> copy(String groupId, long round, List<ShareOffsetsRequest.Copy> copies) {
         Map<PartitionId, Snapshot> partitions = partitionsOf(groupId);
         Set<UUID> used = new LinkedHashSet<>();
@@ -182,25 +183,65 @@ public final class ShareStateMachine implements CoordinatorMachine {
         for (ShareOffsetsRequest.Copy copy : copies) {
             PartitionId partition = new PartitionId(copy.topicId(), copy.partition());
             Snapshot stored = partitions.get(partition);
-            if (!used.contains(copy.topicId())
-                    && !isDeletedTopic.test(copy.topicId())
-                    && replaces(copy, round, stored)) {
-                growth += stored == null ? STATE_BYTES : 0;
-                Snapshot before = stored == null ? created(partition, ShareState.UNSTARTED, now) : stored;
-                records.add(new MachineRecord(
-                        key(groupId, partition),
-                        before.copiedIn(round, copy.startOffset()).encode(now)));
+            Optional<Snapshot> next = used.contains(copy.topicId()) || isDeletedTopic.test(copy.topicId())
+                    ? Optional.empty()
+                    : CopiedStates.copy(
+                            stored == null ? created(partition, ShareState.UNSTARTED, now) : stored, round, copy);
+            if (next.isPresent()) {
+                growth += heapBytes(next.get()) - heapBytes(stored);
+                records.add(
+                        new MachineRecord(key(groupId, partition), next.get().encode(now)));
             }
         }
         heap.require(groupId, growth, false);
-        return Outcome.ofMany(records, new ShareOffsetsResponse(ErrorCode.NONE.code(), List.of(), List.copyOf(used)));
+        return Outcome.ofMany(
+                records,
+                ShareOffsetsResponse.builder()
+                        .usedTopics(List.copyOf(used))
+                        .tookStates(true)
+                        .build());
     }
 
-    private static boolean replaces(ShareOffsetsRequest.Copy copy, long round, @Nullable Snapshot stored) {
-        return stored == null
-                || (stored.copyRound() < round
-                        && !(copy.ifAbsent() && stored.state().isStarted())
-                        && (copy.last() || copy.startOffset() != stored.state().startOffset()));
+    /** Returns the ids of the groups with state in these topics. */
+    public List<String> groupsIn(Set<UUID> topics) {
+        return groups.keySet().stream()
+                .filter(id -> partitionsOf(id).keySet().stream().anyMatch(each -> topics.contains(each.topicId())))
+                .toList();
+    }
+
+    /** Lets a group resume from its newest copied state in these topics. Returns the number of partitions that this rewrites. */
+    public Outcome<Integer> chooseNewest(String groupId, long round, Set<UUID> topics) {
+        List<MachineRecord> records = new ArrayList<>();
+        partitionsOf(groupId).forEach((partition, stored) -> {
+            if (topics.contains(partition.topicId())) {
+                CopiedStates.chooseNewest(stored, round)
+                        .ifPresent(next ->
+                                records.add(new MachineRecord(key(groupId, partition), next.encode(clock.millis()))));
+            }
+        });
+        return Outcome.ofMany(records, records.size());
+    }
+
+    /** Returns the groups that would repeat finished jobs after a failover of these topics, which come with their names. */
+    public List<DescribeMirrorsResponse.Group> describeRewinds(Map<UUID, String> topics) {
+        List<DescribeMirrorsResponse.Group> described = new ArrayList<>();
+        groups.forEach((id, partitions) -> {
+            List<DescribeMirrorsResponse.Rewind> rewinds = new ArrayList<>();
+            partitions.forEach((partition, stored) -> {
+                String topic = topics.get(partition.topicId());
+                if (topic != null && stored.ahead() != null) {
+                    rewinds.add(new DescribeMirrorsResponse.Rewind(
+                            topic,
+                            partition.partition(),
+                            stored.newest().finishedTotal(),
+                            stored.state().finishedTotal()));
+                }
+            });
+            if (!rewinds.isEmpty()) {
+                described.add(new DescribeMirrorsResponse.Group(id, false, rewinds));
+            }
+        });
+        return described;
     }
 
     /** The start offset of every share partition that has one. */
@@ -214,14 +255,16 @@ public final class ShareStateMachine implements CoordinatorMachine {
         return starts;
     }
 
-    private static List<ShareOffsetsResponse.Position> positions(Map<PartitionId, Snapshot> partitions) {
+    private static List<ShareOffsetsResponse.Position> positions(
+            Map<PartitionId, Snapshot> partitions, boolean withStates) {
         List<ShareOffsetsResponse.Position> positions = new ArrayList<>();
         partitions.forEach((partition, snapshot) -> positions.add(new ShareOffsetsResponse.Position(
                 partition.topicId(),
                 partition.partition(),
                 snapshot.state().startOffset(),
                 snapshot.leaderEpoch(),
-                snapshot.state().finishedCount())));
+                snapshot.state().finishedCount(),
+                withStates ? snapshot.state().encode() : null)));
         return positions;
     }
 
@@ -254,9 +297,13 @@ public final class ShareStateMachine implements CoordinatorMachine {
     }
 
     private static long heapBytes(@Nullable Snapshot snapshot) {
-        return snapshot == null
+        return snapshot == null ? 0 : heapBytes(snapshot.state()) + heapBytes(snapshot.ahead());
+    }
+
+    private static long heapBytes(@Nullable ShareState state) {
+        return state == null
                 ? 0
-                : STATE_BYTES + (long) RANGE_BYTES * snapshot.state().ranges().size();
+                : STATE_BYTES + (long) RANGE_BYTES * state.ranges().size();
     }
 
     /** A deposed coordinator could report old offsets, or confirm a deletion because it knows of nothing to delete. */

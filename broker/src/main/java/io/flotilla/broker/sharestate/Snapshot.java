@@ -5,7 +5,7 @@ import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.ShareSnapshotValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A share partition's state with what fences its writers: a value of {@code __share_group_state}.
@@ -16,6 +16,7 @@ import java.util.List;
  * @param sequence rises by one with each write of that writer, and may wrap around
  * @param leaderEpoch the highest term in which the partition's leader has read the state; -1 before the first read
  * @param copyRound the round of the mirror link that wrote the state; 0 once a leader has read it or an administrator has reset it
+ * @param ahead of a {@linkplain CopiedStates copy}: the newest state, if that differs from {@code state}
  */
 record Snapshot(
         long createdMs,
@@ -24,28 +25,39 @@ record Snapshot(
         int sequence,
         int leaderEpoch,
         ShareState state,
-        long copyRound) {
-    private static final short VERSION = 0;
-
+        long copyRound,
+        @Nullable ShareState ahead) {
     static Snapshot created(long nowMs, int topicPartitions, ShareState state) {
-        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state, 0);
+        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state, 0, null);
     }
 
     Snapshot readIn(int term) {
-        return new Snapshot(createdMs, topicPartitions, stateEpoch + 1, 0, term, state, 0);
+        return new Snapshot(createdMs, topicPartitions, stateEpoch + 1, 0, term, state, 0, null);
     }
 
     Snapshot resetTo(long startOffset) {
-        return copiedIn(0, startOffset);
+        ShareState reset = ShareState.startingAt(startOffset);
+        return copiedIn(0, reset, reset);
     }
 
-    Snapshot copiedIn(long round, long startOffset) {
+    Snapshot copiedIn(long round, ShareState safe, ShareState newest) {
         return new Snapshot(
-                createdMs, topicPartitions, stateEpoch + 1, 0, leaderEpoch, ShareState.startingAt(startOffset), round);
+                createdMs,
+                topicPartitions,
+                stateEpoch + 1,
+                0,
+                leaderEpoch,
+                safe,
+                round,
+                newest.equals(safe) ? null : newest);
+    }
+
+    ShareState newest() {
+        return ahead == null ? state : ahead;
     }
 
     Snapshot next(ShareState written) {
-        return new Snapshot(createdMs, topicPartitions, stateEpoch, sequence + 1, leaderEpoch, written, 0);
+        return new Snapshot(createdMs, topicPartitions, stateEpoch, sequence + 1, leaderEpoch, written, 0, null);
     }
 
     boolean hasSameWriter(Snapshot other) {
@@ -53,11 +65,7 @@ record Snapshot(
     }
 
     byte[] encode(long nowMs) {
-        List<ShareSnapshotValue.Batch> batches = state.ranges().stream()
-                .map(range -> new ShareSnapshotValue.Batch(
-                        range.firstOffset(), range.lastOffset(), range.state().code(), (short) range.deliveryCount()))
-                .toList();
-        ShareSnapshotValue value = ShareSnapshotValue.builder()
+        ShareSnapshotValue value = state.toValue()
                 .createTimestamp(createdMs)
                 .topicPartitions(topicPartitions)
                 .copyRound(copyRound)
@@ -65,11 +73,10 @@ record Snapshot(
                 .stateEpoch(stateEpoch)
                 .snapshotEpoch(sequence)
                 .leaderEpoch(leaderEpoch)
-                .startOffset(state.startOffset())
                 .deliveryCompleteCount((int) Math.min(state.finishedCount(), Integer.MAX_VALUE))
-                .stateBatches(batches)
+                .newest(ahead == null ? null : ahead.encode())
                 .build();
-        return MachineRecord.encode(VERSION, value, VERSION);
+        return MachineRecord.encode(ShareState.VERSION, value, ShareState.VERSION);
     }
 
     static Snapshot decode(byte[] bytes) {
@@ -79,20 +86,14 @@ record Snapshot(
     /** Throws {@link MalformedMessageException}, or {@link IllegalArgumentException} for ranges that contradict each other. */
     static Snapshot decode(ByteBuf in) {
         ShareSnapshotValue value = ShareSnapshotValue.read(in, in.readShort());
-        List<StateRange> ranges = value.stateBatches().stream()
-                .map(batch -> new StateRange(
-                        batch.firstOffset(),
-                        batch.lastOffset(),
-                        DeliveryState.of(batch.deliveryState()),
-                        batch.deliveryCount()))
-                .toList();
         return new Snapshot(
                 value.createTimestamp(),
                 value.topicPartitions(),
                 value.stateEpoch(),
                 value.snapshotEpoch(),
                 value.leaderEpoch(),
-                new ShareState(value.startOffset(), ranges),
-                value.copyRound());
+                ShareState.of(value),
+                value.copyRound(),
+                value.newest() == null ? null : ShareState.decode(value.newest()));
     }
 }

@@ -106,11 +106,11 @@ class ShareStateMachineTest {
     void aResetFencesTheWriterAndForgetsFinishedRecords() {
         Snapshot written = read(1).next(PROGRESS);
         write(written);
-        assertThat(positions()).containsExactly(new ShareOffsetsResponse.Position(TOPIC, 0, 10, 1, 11));
+        assertThat(positions()).containsExactly(new ShareOffsetsResponse.Position(TOPIC, 0, 10, 1, 11, null));
 
         change(offsets().resets(List.of(new ShareOffsetsRequest.Reset(TOPIC, 0, 3))));
         assertThat(write(written.next(PROGRESS))).isEqualTo(ErrorCode.FENCED_STATE_EPOCH);
-        assertThat(positions()).containsExactly(new ShareOffsetsResponse.Position(TOPIC, 0, 3, 1, 0));
+        assertThat(positions()).containsExactly(new ShareOffsetsResponse.Position(TOPIC, 0, 3, 1, 0, null));
     }
 
     @Test
@@ -246,8 +246,27 @@ class ShareStateMachineTest {
                 .containsExactly(30L, 50L);
     }
 
+    @Test
+    void noDelayedCopyUndoesTheChoiceOfTheNewestStateAndNoChoiceUndoesADelivery() {
+        var lagging = new ShareOffsetsRequest.Copy(
+                TOPIC, 0, 10, false, false, null, ShareState.startingAt(30).encode());
+        var other = new ShareOffsetsRequest.Copy(OTHER_TOPIC, 0, 10, false, false, null, lagging.newest());
+        change(offsets().copyRound(1).copies(List.of(lagging, other)));
+        failOver();
+        assertThat(read(1).state().startOffset()).isEqualTo(10);
+
+        assertThat(submit(machine -> machine.chooseNewest(GROUP, 3, Set.of(TOPIC, OTHER_TOPIC))))
+                .isCompletedWithValue(1);
+        copy(2, OTHER_TOPIC, 20, false);
+        assertThat(positions())
+                .extracting(ShareOffsetsResponse.Position::startOffset)
+                .containsExactly(10L, 30L);
+    }
+
     private void copy(long round, UUID topic, long start, boolean last) {
-        change(offsets().copyRound(round).copies(List.of(new ShareOffsetsRequest.Copy(topic, 0, start, false, last))));
+        change(offsets()
+                .copyRound(round)
+                .copies(List.of(new ShareOffsetsRequest.Copy(topic, 0, start, false, last, null, null))));
     }
 
     private Snapshot read(int term) {

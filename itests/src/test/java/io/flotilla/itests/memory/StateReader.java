@@ -90,9 +90,11 @@ record StateReader(FloodedCluster cluster, int broker) {
     }
 
     static DescribeShareGroupOffsetsRequest allShareOffsets(List<String> groups) {
-        return new DescribeShareGroupOffsetsRequest(groups.stream()
-                .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
-                .toList());
+        return new DescribeShareGroupOffsetsRequest(
+                groups.stream()
+                        .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
+                        .toList(),
+                false);
     }
 
     private void seekByTime() {

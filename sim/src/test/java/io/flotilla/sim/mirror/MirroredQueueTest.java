@@ -2,6 +2,8 @@ package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.sharestate.DeliveryState;
+import io.flotilla.broker.sharestate.StateRange;
 import io.flotilla.sim.Seeds;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.wire.frame.ApiKey;
@@ -15,12 +17,15 @@ import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
+import io.flotilla.wire.message.ShareFetchResponse;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -73,7 +78,7 @@ class MirroredQueueTest extends MirrorScenario {
     @Test
     void aFailoverDeliversTheFinishedJobsWhoseOutputIsMissing() {
         finishAJobWhoseOutputLags();
-        assertThat(notices()).contains("repeats up to 1 of its finished jobs");
+        assertThat(repeats()).isOne();
         assertThat(jobsAfter(FAIL_OVER)).containsExactly(3L, 4L);
     }
 
@@ -84,7 +89,7 @@ class MirroredQueueTest extends MirrorScenario {
         STANDBY.forEach(broker -> cluster.broker(broker).start());
         awaitState(COPYING);
         cluster.run(3 * ROUNDS_MS);
-        assertThat(notices()).contains("finished jobs");
+        assertThat(repeats()).isOne();
         assertThat(jobsAfter(FAIL_OVER)).containsExactly(3L, 4L);
     }
 
@@ -93,8 +98,105 @@ class MirroredQueueTest extends MirrorScenario {
         finishAJobWhoseOutputLags();
         source.highWatermarkLimit = Long.MAX_VALUE;
         cluster.run(ROUNDS_MS);
-        assertThat(notices()).doesNotContain("finished jobs");
+        assertThat(repeats()).isZero();
         assertThat(jobsAfter(FAIL_OVER)).containsExactly(4L, 5L);
+    }
+
+    @Test
+    void aFailoverWithTheNewestOffsetsRepeatsNoFinishedJob() {
+        finishAJobWhoseOutputLags();
+        assertThat(jobsAfterTheNewestFailover()).containsExactly(4L);
+    }
+
+    @Test
+    void aPromotionKeepsTheFinishedJobsAndTheDeliveryCounts() {
+        source.queueStart = 0;
+        source.queueRanges = List.of(new StateRange(0, 0, DeliveryState.AVAILABLE, 2), finished(1, 3));
+        link("kafka");
+        assertThat(hazards()).isEmpty();
+        alter(1, "kafka", PROMOTE);
+        awaitState(PROMOTED);
+        assertThat(acquire()
+                        .map(range -> range.firstOffset() + "-" + range.lastOffset() + " x" + range.deliveryCount()))
+                .containsExactly("0-0 x3", "4-4 x1");
+    }
+
+    @Test
+    void aFailoverRepeatsOnlyTheJobsBehindAWaitingOneWhoseOutputIsMissing() {
+        finishJobsBehindAWaitingOne();
+        assertThat(repeats()).isEqualTo(2);
+        assertThat(jobsAfter(FAIL_OVER)).containsExactly(0L, 3L, 4L);
+    }
+
+    @Test
+    void theNewestStateNeverCoversJobsThatTheStandbyLacks() {
+        finishJobsBehindAWaitingOne();
+        assertThat(jobsAfterTheNewestFailover()).containsExactly(0L);
+        produce(leader(STANDBY), plain("new"));
+        assertThat(jobs()).contains(5L);
+    }
+
+    @Test
+    void aSeekAtTheSourceRevivesTheFinishedJobsHere() {
+        finishJobsBehindAWaitingOne();
+        source.queueRanges = List.of();
+        cluster.run(ROUNDS_MS);
+        assertThat(jobsAfter(FAIL_OVER)).containsExactly(0L, 1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void aSourceThatTellsOnlyStartOffsetsGetsAWarningUntilTheQueueIsEmpty() {
+        source.queueStart = 1;
+        link("kafka");
+        assertThat(hazards())
+                .singleElement()
+                .asString()
+                .contains("workers repeats here the finished jobs", "up to 3 jobs");
+        source.queueStart = 5;
+        cluster.run(ROUNDS_MS);
+        assertThat(hazards()).isEmpty();
+    }
+
+    @Test
+    void theLargestWindowFitsTwice() {
+        int waiting = 10_000;
+        IntStream.range(0, 20)
+                .forEach(batch ->
+                        source.append(plain(Collections.nCopies(1_000, "j").toArray(String[]::new))));
+        source.queueStart = 0;
+        source.queueRanges = LongStream.range(0, 2 * waiting)
+                .mapToObj(
+                        job -> job % 2 == 0 ? new StateRange(job, job, DeliveryState.AVAILABLE, 1) : finished(job, job))
+                .toList();
+        link("kafka");
+        source.highWatermarkLimit = source.end;
+        source.append(plain("result"));
+        source.queueRanges = Stream.concat(source.queueRanges.stream(), Stream.of(finished(2 * waiting, 2 * waiting)))
+                .toList();
+        cluster.run(ROUNDS_MS);
+        assertThat(repeats()).isOne();
+    }
+
+    @Test
+    void theLinkAsksAgainForTheGroupsThatDidNotFitAResponse() {
+        source.queues = List.of("first", "second", GROUP);
+        link("kafka");
+        assertThat(jobsAfter(PROMOTE)).containsExactly(3L, 4L);
+    }
+
+    /** Job 0 waits. The standby has the output of jobs 1 and 2, but lacks that of 3 and 4, and all of job 5. */
+    private void finishJobsBehindAWaitingOne() {
+        source.queueStart = 0;
+        source.queueRanges = List.of(finished(1, 2));
+        link("kafka");
+        source.highWatermarkLimit = source.end;
+        source.append(plain("job5"));
+        source.queueRanges = List.of(finished(1, 5));
+        cluster.run(ROUNDS_MS);
+    }
+
+    private static StateRange finished(long first, long last) {
+        return new StateRange(first, last, DeliveryState.ARCHIVED, 0);
     }
 
     /** The source has one partition, so the result follows the jobs. Its fetches leave the result out. */
@@ -222,12 +324,40 @@ class MirroredQueueTest extends MirrorScenario {
     }
 
     private String notices() {
-        return STANDBY.stream()
-                .flatMap(broker -> ask(broker, new DescribeMirrorsRequest(null, false)).links().stream())
-                .flatMap(link -> link.notices().stream())
+        return links().flatMap(link -> link.notices().stream())
                 .map(DescribeMirrorsResponse.Notice::reason)
                 .toList()
                 .toString();
+    }
+
+    private List<String> hazards() {
+        return links().flatMap(link -> link.hazards().stream())
+                .map(DescribeMirrorsResponse.Hazard::message)
+                .toList();
+    }
+
+    /** Returns how many finished jobs a failover would deliver again. */
+    private long repeats() {
+        return links().flatMap(link -> link.groups().stream())
+                .flatMap(group -> group.rewinds().stream())
+                .mapToLong(rewind -> rewind.offset() - rewind.safeOffset())
+                .sum();
+    }
+
+    private Stream<DescribeMirrorsResponse.Link> links() {
+        return STANDBY.stream().flatMap(broker -> ask(broker, new DescribeMirrorsRequest(null, true)).links().stream());
+    }
+
+    private List<Long> jobsAfterTheNewestFailover() {
+        alter(
+                1,
+                AlterMirrorRequest.builder()
+                        .link("kafka")
+                        .action(FAIL_OVER)
+                        .newestOffsets(true)
+                        .build());
+        awaitState(PROMOTED);
+        return jobs();
     }
 
     private List<Long> jobsAfter(byte action) {
@@ -237,6 +367,13 @@ class MirroredQueueTest extends MirrorScenario {
     }
 
     private List<Long> jobs() {
+        return acquire()
+                .flatMap(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
+                        .boxed())
+                .toList();
+    }
+
+    private Stream<ShareFetchResponse.AcquiredRecords> acquire() {
         var topic = new ShareFetchRequest.Topic(
                 cluster.image(1).topic("t").id(), List.of(new ShareFetchRequest.Partition(0, List.of())));
         var request = ShareFetchRequest.builder()
@@ -250,10 +387,7 @@ class MirroredQueueTest extends MirrorScenario {
                 .build();
         return ask(leader(STANDBY), request).responses().stream()
                 .flatMap(each -> each.partitions().stream())
-                .flatMap(partition -> partition.acquiredRecords().stream())
-                .flatMap(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
-                        .boxed())
-                .toList();
+                .flatMap(partition -> partition.acquiredRecords().stream());
     }
 
     private <R extends ApiMessage> R ask(int broker, ApiRequest<R> request) {

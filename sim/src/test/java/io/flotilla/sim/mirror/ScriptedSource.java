@@ -3,6 +3,8 @@ package io.flotilla.sim.mirror;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.sharestate.ShareState;
+import io.flotilla.broker.sharestate.StateRange;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
@@ -14,6 +16,7 @@ import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
@@ -69,8 +72,13 @@ final class ScriptedSource implements ConnectionHandler {
     /** A fetch with a shorter wait gets no records, as from the tiered storage of Kafka 3.6. */
     long readMs;
 
-    /** Of the share group {@code workers}, which exists if {@link #versions} has ListGroups. */
+    /** The share groups, which exist if {@link #versions} has ListGroups. All have the same progress. */
+    List<String> queues = List.of("workers");
+
     long queueStart;
+
+    /** What follows the start offset; null for a source that does not tell, as Kafka. */
+    List<StateRange> queueRanges;
 
     ErrorCode queueError = ErrorCode.NONE;
 
@@ -176,25 +184,37 @@ final class ScriptedSource implements ConnectionHandler {
                         .build();
             case LIST_GROUPS ->
                 ListGroupsResponse.builder()
-                        .groups(List.of(ListGroupsResponse.Group.builder()
-                                .groupId("workers")
-                                .protocolType("share")
-                                .build()))
+                        .groups(queues.stream()
+                                .map(id -> ListGroupsResponse.Group.builder()
+                                        .groupId(id)
+                                        .protocolType("share")
+                                        .build())
+                                .toList())
                         .build();
-            case DESCRIBE_SHARE_GROUP_OFFSETS -> queue();
+            case DESCRIBE_SHARE_GROUP_OFFSETS -> queue((DescribeShareGroupOffsetsRequest) request);
             default -> throw new AssertionError("unexpected " + api);
         };
     }
 
-    private DescribeShareGroupOffsetsResponse queue() {
+    /** Has memory for one group in each response. */
+    private DescribeShareGroupOffsetsResponse queue(DescribeShareGroupOffsetsRequest request) {
         var partition = DescribeShareGroupOffsetsResponse.Partition.builder()
                 .startOffset(queueStart)
+                .state(queueRanges == null ? null : new ShareState(queueStart, queueRanges).encode())
                 .build();
         var topic = new DescribeShareGroupOffsetsResponse.Topic("t", topicId, List.of(partition));
         return new DescribeShareGroupOffsetsResponse(
                 0,
-                List.of(new DescribeShareGroupOffsetsResponse.Group(
-                        "workers", List.of(topic), queueError.code(), null)));
+                request.groups().stream()
+                        .map(group -> new DescribeShareGroupOffsetsResponse.Group(
+                                group.groupId(),
+                                List.of(topic),
+                                (group.equals(request.groups().get(0))
+                                                ? queueError
+                                                : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+                                        .code(),
+                                null))
+                        .toList());
     }
 
     private long listOffset(ListOffsetsRequest request) {

@@ -43,7 +43,7 @@ class RepeatedNamesTest {
                 n -> new ShareGroupDescribeRequest(nCopies(n, "g"), false),
                 n -> new StreamsGroupDescribeRequest(nCopies(n, "g"), false, true),
                 n -> new DescribeShareGroupOffsetsRequest(
-                        nCopies(n, new DescribeShareGroupOffsetsRequest.Group("g", null))),
+                        nCopies(n, new DescribeShareGroupOffsetsRequest.Group("g", null)), false),
                 n -> new DescribeTransactionsRequest(nCopies(n, "x"), false),
                 n -> new DescribeProducersRequest(List.of(new DescribeProducersRequest.Topic("orders", nCopies(n, 0)))),
                 n -> new DescribeProducersRequest(List.of(

@@ -38,11 +38,11 @@ final class ShareGroupRights {
                         group(DESCRIBE)),
                 row(
                         "DescribeShareGroupOffsets",
-                        (topic, version) ->
-                                new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequest.Group(
+                        (topic, version) -> new DescribeShareGroupOffsetsRequest(
+                                List.of(new DescribeShareGroupOffsetsRequest.Group(
                                         "idle-queue",
-                                        List.of(new DescribeShareGroupOffsetsRequest.Topic(
-                                                topic.name(), List.of(0)))))),
+                                        List.of(new DescribeShareGroupOffsetsRequest.Topic(topic.name(), List.of(0))))),
+                                false),
                         group(DESCRIBE),
                         topic(DESCRIBE)),
                 row("DescribeQueue", (topic, version) -> new DescribeQueueRequest("idle-queue"), group(DESCRIBE)),

@@ -89,7 +89,8 @@ class ShareDeliveryTest {
         var offsets = (DescribeShareGroupOffsetsResponse) cluster.ask(
                 client,
                 coordinator,
-                new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequest.Group(GROUP, null))));
+                new DescribeShareGroupOffsetsRequest(
+                        List.of(new DescribeShareGroupOffsetsRequest.Group(GROUP, null)), false));
         assertThat(offsets.groups().get(0).topics().get(0).partitions().get(0).startOffset())
                 .isEqualTo(1);
     }

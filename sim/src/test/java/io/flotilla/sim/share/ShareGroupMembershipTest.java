@@ -311,7 +311,8 @@ class ShareGroupMembershipTest {
 
     private List<DescribeShareGroupOffsetsResponse.Partition> offsets() {
         DescribeShareGroupOffsetsResponse response = ask(
-                new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequest.Group(GROUP, null))),
+                new DescribeShareGroupOffsetsRequest(
+                        List.of(new DescribeShareGroupOffsetsRequest.Group(GROUP, null)), false),
                 DescribeShareGroupOffsetsResponse.class);
         assertThat(AclCluster.errors(response)).isEmpty();
         return response.groups().get(0).topics().stream()

@@ -63,7 +63,7 @@ public final class DescribeShareGroupOffsetsHandler
         return Access.each(
                 DescribeShareGroupOffsetsRequest::groups,
                 Access.right(Operation.DESCRIBE, ResourceType.GROUP, DescribeShareGroupOffsetsRequest.Group::groupId),
-                (request, part) -> new DescribeShareGroupOffsetsRequest(part),
+                (request, part) -> new DescribeShareGroupOffsetsRequest(part, request.includeStates()),
                 (a, b) -> new DescribeShareGroupOffsetsResponse(0, Access.concat(a.groups(), b.groups())));
     }
 
@@ -77,16 +77,23 @@ public final class DescribeShareGroupOffsetsHandler
                         asked,
                         GROUPS_AT_ONCE,
                         group -> limit.ask(
-                                () -> describe(context, group),
-                                found -> found.topics().stream()
-                                        .mapToLong(topic -> topic.partitions().size())
-                                        .sum(),
+                                () -> describe(context, group, request.includeStates()),
+                                DescribeShareGroupOffsetsHandler::weight,
                                 () -> refused(group, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, NO_HEAP)))
                 .thenApply(described -> new DescribeShareGroupOffsetsResponse(0, described));
     }
 
-    private CompletableFuture<Group> describe(RequestContext context, DescribeShareGroupOffsetsRequest.Group group) {
-        return groups.ifEnabled(() -> offsets.list(group.groupId()))
+    /** Returns the heap of an answer, in partitions without a state. */
+    private static long weight(Group answer) {
+        return answer.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToLong(each -> 1 + (each.state() == null ? 0 : each.state().length / AnswerLimit.PARTITION_BYTES))
+                .sum();
+    }
+
+    private CompletableFuture<Group> describe(
+            RequestContext context, DescribeShareGroupOffsetsRequest.Group group, boolean withStates) {
+        return groups.ifEnabled(() -> offsets.list(group.groupId(), withStates))
                 .thenCompose(positions -> describe(context, group, positions))
                 .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(group, error, message)));
     }
@@ -145,7 +152,11 @@ public final class DescribeShareGroupOffsetsHandler
                 partition
                         .startOffset(position.startOffset())
                         .leaderEpoch(Math.max(0, position.leaderEpoch()))
-                        .lag(end == null ? -1 : position.lag(end));
+                        .lag(end == null ? -1 : position.lag(end))
+                        .state(
+                                position.state() == null
+                                        ? null
+                                        : position.state().encode());
             }
             partitions.add(partition.build());
         }

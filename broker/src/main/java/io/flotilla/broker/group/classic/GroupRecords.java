@@ -6,7 +6,7 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
-import io.flotilla.broker.group.offsets.SafeOffset;
+import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.wire.message.GroupMetadataKey;
 import io.flotilla.wire.message.GroupMetadataValue;
 import io.flotilla.wire.message.OffsetCommitKey;

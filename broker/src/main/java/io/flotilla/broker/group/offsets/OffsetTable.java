@@ -1,6 +1,7 @@
 package io.flotilla.broker.group.offsets;
 
 import io.flotilla.broker.memory.HeapSize;
+import io.flotilla.broker.resume.SafeOffset;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

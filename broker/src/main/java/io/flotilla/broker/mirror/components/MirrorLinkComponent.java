@@ -14,6 +14,7 @@ import io.flotilla.broker.mirror.link.Links;
 import io.flotilla.broker.mirror.link.ReportReturnHandler;
 import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareOffsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,11 @@ public final class MirrorLinkComponent implements Component {
     private final MetadataCache metadata;
 
     public MirrorLinkComponent(
-            BrokerParts parts, MetadataLeader controller, GroupCoordinators groups, ShareOffsets shares) {
+            BrokerParts parts,
+            MetadataLeader controller,
+            GroupCoordinators groups,
+            ShareCoordinators queues,
+            ShareOffsets shares) {
         this.services = new LinkServices(
                 parts.config(),
                 parts.environment(),
@@ -36,6 +41,7 @@ public final class MirrorLinkComponent implements Component {
                 controller,
                 parts.controller()::askBroker,
                 groups,
+                queues,
                 shares,
                 new RegexWorkers(parts.environment().scheduler().blocking()));
         this.metadata = parts.metadata();
@@ -52,7 +58,7 @@ public final class MirrorLinkComponent implements Component {
         return List.of(
                 new AlterMirrorHandler(services, links),
                 new ReportReturnHandler(services, links),
-                new CopyGroupOffsetsHandler(services.groups(), metadata));
+                new CopyGroupOffsetsHandler(services.groups(), services.queues(), metadata));
     }
 
     @Override

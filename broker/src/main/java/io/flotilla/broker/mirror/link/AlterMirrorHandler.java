@@ -162,7 +162,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
 
     private CompletableFuture<AlterMirrorResponse> apply(
             MirrorAction action, AlterMirrorRequest request, Predicate<String> selected) {
-        return Failover.rewinds(request, services.image())
+        return Failover.movesGroups(request, services.image())
                 ? new Failover(services, links, request, selected).run()
                 : services.run(controller -> controller.mirrorLinks().apply(action, request, selected));
     }

@@ -7,31 +7,40 @@ import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
+import io.flotilla.wire.message.CopyGroupOffsetsResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Rewinds groups to their safe offsets in the selected mirrors, and then opens those. The rewind is a round of its own, and no other round
- * starts until the mirrors open. If it fails or the metadata leader changes, no mirror opens, and the next round restores the offsets.
+ * Opens the selected mirrors, and lets groups resume from their safe or their newest progress in them. That choice is a round of its own, and
+ * no other round starts meanwhile.
+ *
+ * <p>Consumer groups stand at their newest offsets, so the safe choice rewinds them first. If that fails or the metadata leader changes, no
+ * mirror opens, and the next round restores the offsets. Queues stand at their safe state, so the newest choice advances them, but only once the
+ * mirrors are opening. No failure can therefore leave a group ahead of what the operator chose.
  *
  * @param selected takes a topic's name
  */
 record Failover(LinkServices services, Links links, AlterMirrorRequest request, Predicate<String> selected) {
-    /** Whether the request is a failover that must rewind groups first. */
-    static boolean rewinds(AlterMirrorRequest request, MetadataImage image) {
+    /** Whether the request is a failover that may have to move groups. */
+    static boolean movesGroups(AlterMirrorRequest request, MetadataImage image) {
         return request.action() == MirrorAction.FAILOVER.code()
                 && !request.dryRun()
-                && !request.newestOffsets()
                 && copiesSafeOffsets(image, request.link());
     }
 
@@ -42,38 +51,82 @@ record Failover(LinkServices services, Links links, AlterMirrorRequest request, 
     }
 
     CompletableFuture<AlterMirrorResponse> run() {
-        return links.runAlone(request.link(), round -> MirrorPartitions.local(services, request.link())
-                .thenCompose(local -> rewind(round, local))
-                .thenCompose(nothing -> open(round)));
+        return links.runAlone(
+                request.link(),
+                round -> request.newestOffsets()
+                        ? openAndAdvance(round)
+                        : MirrorPartitions.local(services, request.link())
+                                .thenCompose(local -> rewind(round, local))
+                                .thenCompose(nothing -> open(round)));
+    }
+
+    private Stream<MirrorTopic> selectedMirrors() {
+        MetadataImage image = services.image();
+        return image.mirrors().topicsOf(request.link()).stream()
+                .filter(mirror -> selected.test(image.topic(mirror.topicId()).name()));
     }
 
     private CompletableFuture<Void> rewind(long round, MirrorPartitions local) {
-        MetadataImage image = services.image();
-        TopicInfo offsets = image.topic(GroupCoordinators.TOPIC);
-        List<CopyGroupOffsetsRequest.Rewind> mirrors = image.mirrors().topicsOf(request.link()).stream()
-                .filter(mirror -> mirror.stage().copies()
-                        && selected.test(image.topic(mirror.topicId()).name()))
+        List<CopyGroupOffsetsRequest.Rewind> mirrors = selectedMirrors()
+                .filter(mirror -> mirror.stage().copies())
                 .map(mirror -> new CopyGroupOffsetsRequest.Rewind(mirror.topicId(), logStarts(mirror, local)))
                 .toList();
-        if (offsets == null || mirrors.isEmpty()) {
+        if (mirrors.isEmpty()) {
             return Futures.done();
         }
-        var rewind = new CopyGroupOffsetsRequest(round, List.of(), mirrors);
-        return Futures.gather(services.view().aliveBrokers(image), broker -> services.ask(broker.id(), rewind))
-                .thenAccept(responses -> {
-                    long rewound = responses.stream()
-                            .flatMap(Optional::stream)
-                            .flatMap(response -> response.rewound().stream())
-                            .distinct()
-                            .count();
-                    if (rewound < offsets.partitions()) {
+        var rewind = new CopyGroupOffsetsRequest(round, List.of(), mirrors, List.of());
+        return missedPartitions(GroupCoordinators.TOPIC, rewind, CopyGroupOffsetsResponse::rewound)
+                .thenAccept(missed -> {
+                    if (missed > 0) {
                         throw new ApiException(
                                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                                "No mirror was opened, because the failover cannot rewind the groups in "
-                                        + (offsets.partitions() - rewound) + " of the partitions of " + offsets.name()
+                                "No mirror was opened, because the failover cannot rewind the groups in " + missed
+                                        + " of the partitions of " + GroupCoordinators.TOPIC
                                         + ". Retry once they have a leader, or add --newest-offsets, with which groups may skip input");
                     }
                 });
+    }
+
+    /** Includes the mirrors that are opening already, because the request may repeat one that a new metadata leader interrupted. */
+    private CompletableFuture<AlterMirrorResponse> openAndAdvance(long round) {
+        List<UUID> mirrors = selectedMirrors()
+                .filter(mirror -> mirror.stage() != MirrorStage.PROMOTED)
+                .map(MirrorTopic::topicId)
+                .toList();
+        var advance = new CopyGroupOffsetsRequest(round, List.of(), List.of(), mirrors);
+        return open(round)
+                .thenCompose(opened -> mirrors.isEmpty() || opened.errorCode() != ErrorCode.NONE.code()
+                        ? CompletableFuture.completedFuture(opened)
+                        : missedPartitions(ShareCoordinators.TOPIC, advance, CopyGroupOffsetsResponse::advanced)
+                                .thenApply(missed -> missed == 0 ? opened : warnOfRepeats(opened, missed)));
+    }
+
+    private static AlterMirrorResponse warnOfRepeats(AlterMirrorResponse opened, long missedPartitions) {
+        String warning = "The queues in " + missedPartitions + " of the partitions of " + ShareCoordinators.TOPIC
+                + " resume from their safe state, and may repeat finished jobs. Those partitions have no leader, or one of an older release";
+        return AlterMirrorResponse.builder()
+                .sourceClusterId(opened.sourceClusterId())
+                .topics(opened.topics())
+                .warnings(Stream.concat(opened.warnings().stream(), Stream.of(warning))
+                        .toList())
+                .build();
+    }
+
+    /** Sends a request to all brokers, and counts the partitions of a coordinators' topic that none has {@code done}. */
+    private CompletableFuture<Long> missedPartitions(
+            String name, CopyGroupOffsetsRequest change, Function<CopyGroupOffsetsResponse, List<Integer>> done) {
+        MetadataImage image = services.image();
+        TopicInfo topic = image.topic(name);
+        if (topic == null) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        return Futures.gather(services.view().aliveBrokers(image), broker -> services.ask(broker.id(), change))
+                .thenApply(responses -> topic.partitions()
+                        - responses.stream()
+                                .flatMap(Optional::stream)
+                                .flatMap(response -> done.apply(response).stream())
+                                .distinct()
+                                .count());
     }
 
     private static List<Long> logStarts(MirrorTopic mirror, MirrorPartitions local) {

@@ -1,11 +1,13 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.env.Futures;
-import io.flotilla.broker.group.offsets.SafeOffset;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.rules.GroupTopics;
+import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.broker.resume.SafeOffsets;
+import io.flotilla.broker.resume.SafeProgress;
+import io.flotilla.broker.sharestate.ShareState;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
@@ -43,8 +45,11 @@ final class GroupSync {
 
     private final Map<String, MirrorTopic> mirrors;
 
-    /** The source's commits and start offsets, each with its distance from the safe offset. Empty before format version 8. */
+    /** The source's commits, each with its distance from the safe offset. Empty before format version 8. */
     private final Map<Place, SavedOffsets.Offset> rewinds = new HashMap<>();
+
+    /** The safe states of the source's share groups. Empty before format version 8. */
+    private final Map<Place, ShareState> safeStates = new HashMap<>();
 
     private int copiedGroups;
 
@@ -58,7 +63,8 @@ final class GroupSync {
         this.local = local;
     }
 
-    CompletableFuture<Void> run(GroupSettingSync settings, SafeOffsets safeOffsets) {
+    CompletableFuture<Void> run(
+            GroupSettingSync settings, SafeOffsets safeOffsets, SafeProgress<Place, ShareState> safeQueues) {
         String pattern = round.link().groups();
         if (pattern == null) {
             return Futures.done();
@@ -67,13 +73,11 @@ final class GroupSync {
         return SourceGroups.read(round.services(), round.link().name(), pattern, round.source(), !drained.isEmpty())
                 .thenCompose(source -> settings.run(round, pattern, source)
                         .thenCompose(nothing -> readQueues(pattern, source))
-                        .thenCompose(queues -> findSafeOffsets(source, queues, safeOffsets)
+                        .thenCompose(queues -> findSafeOffsets(source, queues, safeOffsets, safeQueues)
                                 .thenCompose(nothing -> copy(source))
                                 .thenCompose(nothing -> new ShareGroupSync(
-                                                round, local, drained, rewinds, incomplete::putIfAbsent)
-                                        .run(
-                                                queues,
-                                                !safeOffsets.overdue().ranges().isEmpty())))
+                                                round, local, drained, safeStates, incomplete::putIfAbsent)
+                                        .run(queues)))
                         .thenAccept(copied -> copiedGroups += copied));
     }
 
@@ -96,7 +100,10 @@ final class GroupSync {
     }
 
     private CompletableFuture<Void> findSafeOffsets(
-            SourceGroups source, SourceShareGroups queues, SafeOffsets safeOffsets) {
+            SourceGroups source,
+            SourceShareGroups queues,
+            SafeOffsets safeOffsets,
+            SafeProgress<Place, ShareState> safeQueues) {
         List<SavedOffsets.Offset> committed = new ArrayList<>();
         source.commits.forEach((id, commits) -> commits.forEach(commit -> {
             MirrorTopic mirror = round.followed().get(commit.topic());
@@ -105,13 +112,16 @@ final class GroupSync {
                         id, mirror.topicId(), commit.partition(), commit.offset(), commit.metadata(), 0, ""));
             }
         }));
-        queues.starts.forEach((id, topics) -> topics.forEach((name, starts) -> starts.forEach((partition, start) -> {
-            MirrorTopic mirror = round.followed().get(name);
-            if (mirror != null && start >= 0) {
-                committed.add(new SavedOffsets.Offset(id, mirror.topicId(), partition, start, "", 0, ""));
-            }
-        })));
-        if (committed.isEmpty() || !round.image().features().allows(FormatGate.SAFE_MIRROR_OFFSETS)) {
+        Map<Place, ShareState> states = new HashMap<>();
+        queues.positions.forEach(
+                (id, topics) -> topics.forEach((name, positions) -> positions.forEach((partition, position) -> {
+                    MirrorTopic mirror = round.followed().get(name);
+                    if (mirror != null && position.state().isStarted()) {
+                        states.put(new Place(id, mirror.topicId(), partition), position.state());
+                    }
+                })));
+        if ((committed.isEmpty() && states.isEmpty())
+                || !round.image().features().allows(FormatGate.SAFE_MIRROR_OFFSETS)) {
             return Futures.done();
         }
         OutputSurvey survey = new OutputSurvey(round, local);
@@ -119,6 +129,7 @@ final class GroupSync {
             safeOffsets
                     .advance(committed, uncopied)
                     .forEach(each -> rewinds.put(new Place(each.group(), each.topicId(), each.partition()), each));
+            safeStates.putAll(safeQueues.advance(states, uncopied));
             List<String> late = survey.partitionsOf(safeOffsets.overdue());
             if (!late.isEmpty()) {
                 round.notices()

@@ -25,6 +25,7 @@ final class Hazards {
         MISSING_TOPICS,
         MISSING_STATE,
         MISSING_SETTINGS,
+        REPEATED_JOBS,
         EXTRA_ACL
     }
 

@@ -204,7 +204,7 @@ final class Inspection {
             MissingTopics.describe(image, link, topicPattern, matching, groups.topics(source))
                     .ifPresent(missing -> warnings.add(0, "The " + missing));
             return SourceShareGroups.read(services, link, pattern, groups.shareGroups)
-                    .thenAccept(queues -> queues.starts.forEach((id, starts) -> {
+                    .thenAccept(queues -> queues.positions.forEach((id, starts) -> {
                         if (starts.keySet().stream().anyMatch(matching::contains)) {
                             groupsWithOffsets.add(id);
                         }

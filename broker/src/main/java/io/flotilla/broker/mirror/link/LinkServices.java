@@ -14,6 +14,7 @@ import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareOffsets;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -35,6 +36,7 @@ public record LinkServices(
         MetadataLeader controller,
         BrokerChannel brokers,
         GroupCoordinators groups,
+        ShareCoordinators queues,
         ShareOffsets shares,
         RegexWorkers expressions) {
 

@@ -8,6 +8,8 @@ import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.LinkReports.Report;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.resume.SafeOffsets;
+import io.flotilla.broker.resume.SafeProgress;
+import io.flotilla.broker.sharestate.ShareState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +36,8 @@ final class LinkSync {
     private final Draining draining = new Draining();
     private final GroupSettingSync groupSettings = new GroupSettingSync();
     private final SafeOffsets safeOffsets = new SafeOffsets(List.of());
+    private final SafeProgress<GroupSync.Place, ShareState> safeQueues =
+            new SafeProgress<>(Map.of(), ShareState.startingAt(0));
 
     /** Completes after the next round that starts; null if no caller waits. */
     private @Nullable CompletableFuture<Void> requested;
@@ -128,7 +132,7 @@ final class LinkSync {
             Round round, MirrorPartitions local, Map<String, List<Long>> promotedEnds) {
         return draining.drained(round, local).thenCompose(drained -> {
             GroupSync groups = new GroupSync(round, local, drained, promotedEnds);
-            return groups.run(groupSettings, safeOffsets)
+            return groups.run(groupSettings, safeOffsets, safeQueues)
                     .thenCompose(nothing -> draining.open(round, drained, groups))
                     .thenApply(nothing -> new Report(
                             null,

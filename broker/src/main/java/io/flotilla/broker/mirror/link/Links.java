@@ -12,7 +12,6 @@ import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -79,17 +78,22 @@ public final class Links implements LinkReports {
     @Override
     public CompletableFuture<List<DescribeMirrorsResponse.Group>> rewinds(String link) {
         MetadataImage image = services.image();
-        Set<UUID> mirrors = image.mirrors().topicsOf(link).stream()
+        Map<UUID, String> mirrors = image.mirrors().topicsOf(link).stream()
                 .filter(mirror -> mirror.stage().copies())
                 .map(MirrorTopic::topicId)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(id -> id, id -> image.topic(id).name()));
         if (mirrors.isEmpty() || !Failover.copiesSafeOffsets(image, link)) {
             return CompletableFuture.completedFuture(List.of());
         }
-        CompletableFuture<List<DescribeMirrorsResponse.Group>> found = services.groups()
-                .readAll(machine -> Outcome.read(machine.failoverRewinds().describe(mirrors)))
-                .thenApply(all -> all.stream().flatMap(List::stream).toList());
-        return found.exceptionally(failure -> List.of());
+        var groups = services.groups()
+                .readAll(machine -> Outcome.read(machine.failoverRewinds().describe(mirrors.keySet())))
+                .exceptionally(failure -> List.of());
+        var queues = services.queues()
+                .readAll(machine -> Outcome.read(machine.describeRewinds(mirrors)))
+                .exceptionally(failure -> List.of());
+        return groups.thenCombine(queues, (some, more) -> Stream.concat(some.stream(), more.stream())
+                .flatMap(List::stream)
+                .toList());
     }
 
     /** Runs a task with the number of a new round, and starts no later round of the link until the task ends. Any thread. */

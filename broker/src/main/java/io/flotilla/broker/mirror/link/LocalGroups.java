@@ -58,7 +58,7 @@ final class LocalGroups {
 
     private static CompletableFuture<Void> send(
             LinkServices services, long round, int coordinator, List<Group> groups, List<Answer> answers) {
-        return services.ask(coordinator, new CopyGroupOffsetsRequest(round, groups, List.of()))
+        return services.ask(coordinator, new CopyGroupOffsetsRequest(round, groups, List.of(), List.of()))
                 .thenAccept(response -> {
                     for (int i = 0; i < groups.size(); i++) {
                         Group group = groups.get(i);

@@ -6,9 +6,12 @@ import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.model.Counts;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** What the dry run of a promotion does at the source: it finds the groups that are still active, and brings the link's hazards up to date. */
@@ -29,7 +32,8 @@ final class PromotionPreview {
         // All groups: one that the link does not copy gets no new records either.
         CompletableFuture<List<String>> active = SourceView.read(source)
                 .thenCompose(view -> SourceGroups.read(services, link.name(), ".*", view)
-                        .thenApply(groups -> warnings(groups, groups.topics(view), topics)))
+                        .thenCompose(groups -> SourceShareGroups.read(services, link.name(), ".*", groups.shareGroups)
+                                .thenApply(queues -> warnings(groups, needs(groups, queues, view), topics))))
                 .exceptionally(failure -> List.of(UNKNOWN + Notices.explain(failure)));
         CompletableFuture<List<String>> result = new CompletableFuture<>();
         EventLoop.Timer deadline = services.loop()
@@ -44,17 +48,27 @@ final class PromotionPreview {
         });
     }
 
-    private static List<String> warnings(SourceGroups groups, GroupTopics needed, Set<String> promoted) {
+    /** Returns the topics that each group needs. */
+    private static SortedMap<String, Collection<String>> needs(
+            SourceGroups groups, SourceShareGroups queues, SourceView view) {
+        SortedMap<String, Collection<String>> needs = new TreeMap<>();
+        GroupTopics topics = groups.topics(view);
+        groups.commits.keySet().forEach(id -> needs.put(id, topics.neededBy(id)));
+        queues.positions.forEach((id, read) -> needs.put(id, read.keySet()));
+        return needs;
+    }
+
+    private static List<String> warnings(
+            SourceGroups groups, SortedMap<String, Collection<String>> needs, Set<String> promoted) {
         List<String> warnings = new ArrayList<>();
-        for (String id : groups.commits.keySet()) {
-            List<String> topics =
-                    needed.neededBy(id).stream().filter(promoted::contains).toList();
+        needs.forEach((id, needed) -> {
+            List<String> topics = needed.stream().filter(promoted::contains).toList();
             if (groups.isActive(id) && !topics.isEmpty()) {
                 warnings.add(
                         "The group " + id + " is still active at the source, and needs " + GroupTopics.some(topics)
                                 + "; stop all its members before you promote. A stopped member may count until its session times out");
             }
-        }
+        });
         if (warnings.size() > MAX_GROUPS) {
             int more = warnings.size() - MAX_GROUPS;
             warnings.subList(MAX_GROUPS, warnings.size()).clear();

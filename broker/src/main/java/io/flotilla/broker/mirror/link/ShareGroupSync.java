@@ -5,16 +5,20 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.mirror.link.SourceShareGroups.Position;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.model.Counts;
+import io.flotilla.broker.sharestate.ShareState;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
-import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.ShareOffsetsRequest.Copy;
+import io.flotilla.wire.message.ShareOffsetsResponse;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,68 +30,61 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /**
- * One round's work on share groups. It creates them here, and copies their start offsets in each mirror until this cluster uses the group in
- * that topic. A failover rewinds no queue, so only a promotion's last round copies a start that is not yet safe.
+ * One round's work on share groups. It creates them here, and copies their newest and their safe state in each mirror until this cluster
+ * uses the group in that topic. In a promotion's last round, the newest state counts as safe.
  * A promotion waits for a failure that may pass, but not for a source that lacks or denies the request.
  */
 final class ShareGroupSync {
     private static final int GROUPS_AT_A_TIME = 50;
 
+    /** A partition that was added after the group's last fetch has no state, and all its jobs wait. */
+    private static final Position ADDED = new Position(ShareState.startingAt(0), true);
+
     private final Round round;
     private final MirrorPartitions local;
     private final Set<String> drained;
-    private final Map<GroupSync.Place, SavedOffsets.Offset> rewinds;
+    private final Map<GroupSync.Place, ShareState> safeStates;
     private final BiConsumer<UUID, String> incomplete;
     private final GroupConfigs configs;
 
-    /** By group: the finished jobs between its copied start offsets and the source's. */
-    private final SortedMap<String, Long> repeats = new TreeMap<>();
+    /** By group: the finished jobs beyond its start offsets, as far as the source tells. */
+    private final Map<String, Long> finished = new HashMap<>();
+
+    /** By group: the jobs beyond its start offsets that may be finished, because the source does not tell. */
+    private final Map<String, Long> unknown = new HashMap<>();
 
     private int copiedGroups;
 
     /**
      * @param drained the names of the mirrors that may open after this round
-     * @param rewinds the source's start offsets, each with its distance from the safe one
+     * @param safeStates of the partitions in which the source's groups have started
      * @param incomplete takes a mirror that must not open yet, and the reason
      */
     ShareGroupSync(
             Round round,
             MirrorPartitions local,
             Set<String> drained,
-            Map<GroupSync.Place, SavedOffsets.Offset> rewinds,
+            Map<GroupSync.Place, ShareState> safeStates,
             BiConsumer<UUID, String> incomplete) {
         this.round = round;
         this.local = local;
         this.drained = drained;
-        this.rewinds = rewinds;
+        this.safeStates = safeStates;
         this.incomplete = incomplete;
         this.configs = new GroupConfigs(round.services().config());
     }
 
-    /**
-     * Copies the groups, and returns how many it copied.
-     *
-     * @param overdue whether the safe offsets have waited for more than one round
-     */
-    CompletableFuture<Integer> run(SourceShareGroups source, boolean overdue) {
-        if (source.starts.isEmpty() && source.failures.isEmpty()) {
-            return CompletableFuture.completedFuture(0);
-        }
-        return copy(source).thenApply(nothing -> {
-            if (overdue) {
-                repeats.forEach((id, jobs) -> report(
-                        id,
-                        "its start offsets wait for output that may be missing, so it repeats up to " + jobs
-                                + " of its finished jobs here"));
-            }
-            return copiedGroups;
-        });
+    /** Copies the groups, and returns how many it copied. */
+    CompletableFuture<Integer> run(SourceShareGroups source) {
+        return source.positions.isEmpty() && source.failures.isEmpty()
+                ? CompletableFuture.completedFuture(0)
+                : copy(source).thenApply(nothing -> copiedGroups);
     }
 
     private CompletableFuture<Void> copy(SourceShareGroups source) {
         source.failures.forEach(this::unread);
         SortedMap<String, List<Copy>> copies = new TreeMap<>();
-        source.starts.forEach((id, topics) -> copies.put(id, copies(id, topics)));
+        source.positions.forEach((id, topics) -> copies.put(id, copies(id, topics)));
         copies.values().removeIf(List::isEmpty);
         if (!round.image().features().allows(FormatGate.MIRRORED_SHARE_GROUPS)) {
             String need = "this cluster needs format version " + FormatGate.MIRRORED_SHARE_GROUPS.since();
@@ -110,10 +107,10 @@ final class ShareGroupSync {
                         })));
     }
 
-    private List<Copy> copies(String id, Map<String, Map<Integer, Long>> topics) {
+    private List<Copy> copies(String id, Map<String, Map<Integer, Position>> topics) {
         List<Copy> copies = new ArrayList<>();
         boolean resetsToEnd = configs.of(round.image(), id).delivery().start() instanceof ShareStart.Latest;
-        topics.forEach((name, starts) -> {
+        topics.forEach((name, positions) -> {
             MirrorTopic mirror = round.followed().get(name);
             for (int number = 0; mirror != null && number < mirror.partitions(); number++) {
                 DescribeMirrorsResponse.Partition partition = local.partition(mirror.topicId(), number);
@@ -122,27 +119,43 @@ final class ShareGroupSync {
                     incomplete.accept(mirror.topicId(), "partition " + number + " does not copy");
                     continue;
                 }
-                // A partition that was added after the group's last fetch has no state, and all its jobs wait.
-                long start = starts.getOrDefault(number, 0L);
-                SavedOffsets.Offset saved = rewinds.get(new GroupSync.Place(id, mirror.topicId(), number));
-                if (saved != null && saved.rewind() > 0 && !drained.contains(name)) {
-                    repeats.merge(id, saved.rewind(), Long::sum);
-                    long safe = start - saved.rewind();
-                    // A new metadata leader knows no safe start yet, but the stored one stays safe.
-                    copies.add(new Copy(
-                            mirror.topicId(), number, Math.min(safe, partition.copiedOffset()), safe == 0, false));
-                    continue;
+                Position position = positions.getOrDefault(number, ADDED);
+                Copy.Builder copy = Copy.builder()
+                        .topicId(mirror.topicId())
+                        .partition(number)
+                        .last(drained.contains(name));
+                if (position.state().isStarted()) {
+                    ShareState newest = position.state().before(partition.copiedOffset());
+                    ShareState safe = drained.contains(name)
+                            ? newest
+                            : safeStates.getOrDefault(new GroupSync.Place(id, mirror.topicId(), number), newest);
+                    copies.add(withStates(copy, safe.before(partition.copiedOffset()), newest));
+                    finished.merge(id, newest.finishedCount(), Long::sum);
+                    // The job at the start offset is unfinished.
+                    long following = Math.max(0, partition.copiedOffset() - newest.startOffset() - 1);
+                    unknown.merge(id, position.whole() ? 0 : following, Long::sum);
+                } else {
+                    // Kafka stores no start before the first acknowledgement. So take the end at which the mirror first
+                    // catches up,
+                    // or the reset after a failover would skip the jobs that came since.
+                    boolean guessed = resetsToEnd && partition.lagMs() == 0;
+                    copies.add(copy.startOffset(guessed ? partition.copiedOffset() : -1)
+                            .ifAbsent(resetsToEnd)
+                            .build());
                 }
-                // Kafka stores no start before the first acknowledgement. So take the end at which the mirror first
-                // catches up,
-                // or the reset after a failover would skip the jobs that came since.
-                boolean guessed = start < 0 && resetsToEnd && partition.lagMs() == 0;
-                long offset = guessed ? partition.copiedOffset() : Math.min(start, partition.copiedOffset());
-                copies.add(
-                        new Copy(mirror.topicId(), number, offset, start < 0 && resetsToEnd, drained.contains(name)));
             }
         });
         return copies;
+    }
+
+    /** A coordinator of release 0.7.0 reads only the start offset, and needs {@code ifAbsent} to keep its safe one. */
+    private static Copy withStates(Copy.Builder copy, ShareState safe, ShareState newest) {
+        boolean lags = !safe.equals(newest);
+        return copy.startOffset(safe.startOffset())
+                .ifAbsent(lags && safe.startOffset() == 0)
+                .safe(safe.ranges().isEmpty() ? null : safe.encode())
+                .newest(lags ? newest.encode() : null)
+                .build();
     }
 
     private CompletableFuture<Void> store(String id, ErrorCode created, List<Copy> copies) {
@@ -156,9 +169,9 @@ final class ShareGroupSync {
         }
         LinkServices services = round.services();
         return services.onLoop(services.shares().copy(id, round.number(), copies))
-                .handle((used, failure) -> {
+                .handle((response, failure) -> {
                     if (failure == null) {
-                        stored(id, mirrors, used);
+                        stored(id, mirrors, response);
                     } else {
                         retry(
                                 id,
@@ -169,9 +182,9 @@ final class ShareGroupSync {
                 });
     }
 
-    private void stored(String id, List<UUID> mirrors, List<UUID> used) {
+    private void stored(String id, List<UUID> mirrors, ShareOffsetsResponse response) {
         List<String> names = mirrors.stream()
-                .filter(used::contains)
+                .filter(response.usedTopics()::contains)
                 .map(topic -> round.image().topic(topic).name())
                 .toList();
         if (names.isEmpty()) {
@@ -181,6 +194,25 @@ final class ShareGroupSync {
                     id,
                     "it has had a member or a seek in this cluster in " + GroupTopics.some(names)
                             + "; delete the group here to copy its start offsets again");
+        }
+        if (names.size() < mirrors.size()) {
+            warnOfRepeats(id, unknown.getOrDefault(id, 0L), "the source tells only its start offsets");
+            if (!response.tookStates()) {
+                warnOfRepeats(id, finished.getOrDefault(id, 0L), "its share coordinator here runs an older release");
+            }
+        }
+    }
+
+    private void warnOfRepeats(String id, long jobs, String reason) {
+        if (jobs > 0) {
+            round.hazards()
+                    .add(
+                            Hazards.Kind.REPEATED_JOBS,
+                            id,
+                            "share group " + id
+                                    + " repeats here the finished jobs that follow an unfinished one, up to "
+                                    + Counts.of(jobs, "job") + ", because " + reason
+                                    + "; to avoid that, let its workers empty the queue before you promote");
         }
     }
 

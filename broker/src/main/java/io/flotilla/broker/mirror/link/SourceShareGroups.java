@@ -3,6 +3,7 @@ package io.flotilla.broker.mirror.link;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.mirror.source.SourceConnection;
 import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.sharestate.ShareState;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
@@ -16,15 +17,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The start offsets of a source's share groups, read once. */
+/** The progress of a source's share groups, read once. */
 final class SourceShareGroups {
     /** Later versions add the lag, for which the source asks each partition's leader. */
     private static final int VERSION = 0;
 
     private static final int GROUPS_PER_REQUEST = 100;
 
-    /** By group, topic and partition; -1 where the group's reset policy has yet to decide. */
-    final SortedMap<String, Map<String, Map<Integer, Long>>> starts = new TreeMap<>();
+    /**
+     * A group's progress in a partition.
+     *
+     * @param state not started where the group's reset policy has yet to decide
+     * @param whole false if the source tells only the start offset, as Kafka does
+     */
+    record Position(ShareState state, boolean whole) {}
+
+    /** By group, topic and partition. */
+    final SortedMap<String, Map<String, Map<Integer, Position>>> positions = new TreeMap<>();
 
     /** By group: why its start offsets could not be read. */
     final SortedMap<String, SourceException> failures = new TreeMap<>();
@@ -54,16 +63,32 @@ final class SourceShareGroups {
     }
 
     private CompletableFuture<Void> describe(SourceConnection coordinator, List<String> ids) {
-        DescribeShareGroupOffsetsRequest request = new DescribeShareGroupOffsetsRequest(ids.stream()
-                .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
-                .toList());
+        DescribeShareGroupOffsetsRequest request = DescribeShareGroupOffsetsRequest.builder()
+                .groups(ids.stream()
+                        .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
+                        .toList())
+                .includeStates(true)
+                .build();
         return coordinator
                 .call(
                         DescribeShareGroupOffsetsResponse.class,
                         ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
                         VERSION,
                         version -> request)
-                .thenAccept(response -> response.groups().forEach(this::take))
+                .thenCompose(response -> {
+                    response.groups().forEach(this::take);
+                    // A source refuses the groups that do not fit its response, and would refuse the same ones in each
+                    // round.
+                    List<String> refused = response.groups().stream()
+                            .filter(group -> group.errorCode() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code())
+                            .map(DescribeShareGroupOffsetsResponse.Group::groupId)
+                            .toList();
+                    if (refused.isEmpty() || refused.size() >= ids.size()) {
+                        return Futures.done();
+                    }
+                    refused.forEach(failures::remove);
+                    return describe(coordinator, refused);
+                })
                 .exceptionally(failure -> {
                     ids.forEach(id -> failures.put(id, SourceException.of(failure)));
                     return null;
@@ -73,19 +98,25 @@ final class SourceShareGroups {
     /** Takes all of a group's partitions or none, because a missing one counts as new. */
     private void take(DescribeShareGroupOffsetsResponse.Group group) {
         short error = group.errorCode();
-        Map<String, Map<Integer, Long>> topics = new TreeMap<>();
+        Map<String, Map<Integer, Position>> topics = new TreeMap<>();
         for (DescribeShareGroupOffsetsResponse.Topic topic : group.topics()) {
             for (DescribeShareGroupOffsetsResponse.Partition partition : topic.partitions()) {
                 error = error == ErrorCode.NONE.code() ? partition.errorCode() : error;
                 topics.computeIfAbsent(topic.topicName(), first -> new HashMap<>())
-                        .put(partition.partitionIndex(), Math.max(-1, partition.startOffset()));
+                        .put(partition.partitionIndex(), positionOf(partition));
             }
         }
         if (error == ErrorCode.NONE.code()) {
-            starts.put(group.groupId(), topics);
+            positions.put(group.groupId(), topics);
         } else if (error != ErrorCode.GROUP_ID_NOT_FOUND.code()) {
             failures.put(group.groupId(), explain(group.groupId(), error));
         }
+    }
+
+    private static Position positionOf(DescribeShareGroupOffsetsResponse.Partition partition) {
+        return partition.state() == null
+                ? new Position(ShareState.startingAt(Math.max(-1, partition.startOffset())), false)
+                : new Position(ShareState.decode(partition.state()), true);
     }
 
     private static SourceException explain(String id, short error) {

@@ -95,8 +95,8 @@ public final class ShareWorkload implements Workload {
     }
 
     private void describe() {
-        DescribeShareGroupOffsetsRequest request =
-                new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequest.Group(GROUP, null)));
+        DescribeShareGroupOffsetsRequest request = new DescribeShareGroupOffsetsRequest(
+                List.of(new DescribeShareGroupOffsetsRequest.Group(GROUP, null)), false);
         coordinator.call(
                 request,
                 0,

@@ -82,8 +82,11 @@ final class FailoverCommand implements Callable<Integer> {
                 out.println("Nothing was changed. Add --yes to do it.");
                 return 0;
             }
-            List<String> covered = before.unpromoted(
-                    mirrors.alter(name, action, selection, false).topics());
+            AlterMirrorResponse done = mirrors.alter(name, action, selection, false);
+            done.warnings().stream()
+                    .filter(warning -> !plan.warnings().contains(warning))
+                    .forEach(warning -> MirrorCommand.warn(spec, warning));
+            List<String> covered = before.unpromoted(done.topics());
             String afterwards = "The failover goes on: each partition opens once it has a leader.";
             new PromotionWait(mirrors, name, covered, afterwards, link -> {})
                     .await(spec.commandLine(), Duration.ofMillis(timeoutMs));

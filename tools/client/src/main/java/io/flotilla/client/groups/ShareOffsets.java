@@ -21,9 +21,11 @@ public record ShareOffsets(KafkaClient client, int coordinator) {
 
     /** Returns the figures of each group, by its id. */
     public Map<String, Figures> readAll(List<String> groups) {
-        DescribeShareGroupOffsetsRequest request = new DescribeShareGroupOffsetsRequest(groups.stream()
-                .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
-                .toList());
+        DescribeShareGroupOffsetsRequest request = new DescribeShareGroupOffsetsRequest(
+                groups.stream()
+                        .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
+                        .toList(),
+                false);
         Map<String, Figures> figures = new HashMap<>();
         for (var group : client.call(coordinator, request).groups()) {
             client.check(

@@ -83,7 +83,7 @@ final class GroupChecks {
                 findings.add(
                         Level.WARNING,
                         "share-group",
-                        "A link copies only the start offsets of share groups, so they repeat the jobs that they finished after an unfinished one.",
+                        "From Kafka, a link copies only the start offsets of share groups, so they repeat the jobs that they finished after an unfinished one.",
                         "Let their workers acknowledge the jobs that they hold before you stop them.",
                         id);
             } else if (group.protocolType().equals("connect")) {
