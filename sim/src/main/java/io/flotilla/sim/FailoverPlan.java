@@ -60,6 +60,8 @@ public record FailoverPlan(
                 "1024",
                 "mirror.sync.interval.ms",
                 "300",
+                "mirror.promotion.quiet.ms",
+                "500",
                 "feature.auto.upgrade.enable",
                 "true",
                 "default.replication.factor",

@@ -27,35 +27,43 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs the {@link Ledger} on a primary, fails over to a standby that lags behind it, and runs the ledger there. */
+/** Runs the {@link Ledger} on a primary, switches to a standby that lags behind it, and runs the ledger there. */
 @NullMarked
 public final class FailoverSimulation {
     private static final int PAUSE_MS = 500;
     private static final long NETWORK_BYTES_PER_SECOND = 10 << 20;
 
+    /** How the operator opens the standby. */
+    public enum Switch {
+        /** Loses nothing, and repeats no finished job. The primary lives until the mirrors are open. */
+        PROMOTION,
+        FAILOVER,
+        /** Makes groups skip input. */
+        FAILOVER_WITH_NEWEST_OFFSETS
+    }
+
     private final SimWorld world;
     private final SimNetwork network;
     private final RandomGenerator random;
     private final FailoverPlan plan;
-    private final boolean newestOffsets;
+    private final Switch kind;
     private final ScriptedCluster primary;
     private final ScriptedCluster standby;
     private final Ledger ledger;
 
-    private FailoverSimulation(SimOptions options, Variant variant, FailoverPlan plan, boolean newestOffsets) {
+    private FailoverSimulation(SimOptions options, Variant variant, FailoverPlan plan, Switch kind) {
         this.world = new SimWorld(options.seed(), new Trace(options.readable()));
         this.network = new SimNetwork(world);
         this.random = world.newRandom();
         this.plan = plan;
-        this.newestOffsets = newestOffsets;
+        this.kind = kind;
         this.primary = newSite(Subnet.PRIMARY, variant);
         this.standby = newSite(Subnet.STANDBY, variant);
         this.ledger = new Ledger(network, PAUSE_MS);
     }
 
-    /** With {@code newestOffsets} the failover leaves the groups' offsets alone, which makes them skip input. */
-    public static SimResult run(SimOptions options, Variant variant, FailoverPlan plan, boolean newestOffsets) {
-        FailoverSimulation run = new FailoverSimulation(options, variant, plan, newestOffsets);
+    public static SimResult run(SimOptions options, Variant variant, FailoverPlan plan, Switch kind) {
+        FailoverSimulation run = new FailoverSimulation(options, variant, plan, kind);
         SimWorld world = run.world;
         SimulationFailure failure =
                 Simulation.attempt(world, run::play, List.of(run.primary.cluster, run.standby.cluster));
@@ -95,13 +103,13 @@ public final class FailoverSimulation {
         standby.pass(random.nextInt(500, 3_000));
 
         ledger.stop();
-        if (plan.primaryDies()) {
+        if (plan.primaryDies() && kind != Switch.PROMOTION) {
             primary.cluster.running().forEach(SimBroker::kill);
         }
         crashIf(Crash.BEFORE_THE_FAILOVER);
         standby.pass(random.nextInt(500));
-        failOver();
-        Loss loss = new Loss(0, ledger.mark(), false);
+        open();
+        Loss loss = kind == Switch.PROMOTION ? Loss.NONE : new Loss(0, ledger.mark(), false);
         primary.cluster.running().forEach(SimBroker::kill);
 
         startClients(Subnet.STANDBY);
@@ -162,11 +170,17 @@ public final class FailoverSimulation {
                 .orElse(-1);
     }
 
-    private void failOver() {
-        world.note("the operator fails over: " + plan);
+    private void open() {
+        world.note("the operator begins a " + kind + ": " + plan);
         world.after(
                 random.nextLong(1 << random.nextInt(1, 7)) * SimWorld.MILLIS, () -> crashIf(Crash.DURING_THE_FAILOVER));
-        alter(request(MirrorAction.FAILOVER).newestOffsets(newestOffsets));
+        if (kind == Switch.PROMOTION) {
+            alter(request(MirrorAction.PROMOTE));
+            standby.pass(random.nextInt(3_000));
+            alter(request(MirrorAction.UPDATE).bytesPerSecond(-1));
+        } else {
+            alter(request(MirrorAction.FAILOVER).newestOffsets(kind == Switch.FAILOVER_WITH_NEWEST_OFFSETS));
+        }
         standby.await(
                 () -> standby.cluster.all().stream().allMatch(FailoverSimulation::isPromoted),
                 "the mirrors do not open");

@@ -11,17 +11,23 @@ import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
+import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.ListOffsetsRequest;
+import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.OffsetCommitResponse;
+import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.ReplicaCodes;
 import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
@@ -37,6 +43,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RestoreOperator extends ScriptedCluster {
     private static final int DEADLOCK_SECONDS = 10;
+    private static final long LATEST = -1;
 
     private int waitedSeconds;
 
@@ -62,10 +69,79 @@ final class RestoreOperator extends ScriptedCluster {
         configure(ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
     }
 
-    /** Offsets from a newer snapshot would skip records, so the group and the queue repeat their work. */
-    void rewindConsumers() {
-        Ledger.ENTRIES.forEach(input -> commit(input, 0));
-        seekQueue(0);
+    /**
+     * Offsets from a newer snapshot would skip records, so the groups and the queue go back to a time. As with {@code group seek}, a queue
+     * that is behind that time restarts at its own start offset, and forgets the jobs that it has finished since.
+     *
+     * @param backwardOnly false also moves groups forward, against the runbook
+     */
+    void seekConsumers(long timeMs, boolean backwardOnly) {
+        for (Partition input : Ledger.ENTRIES) {
+            long target = offsetAt(input, timeMs);
+            for (String group : List.of(Ledger.GROUP, Ledger.LAGGING_GROUP)) {
+                long offset = committed(group, input);
+                if (offset > target || (offset >= 0 && !backwardOnly)) {
+                    commit(group, input, target);
+                }
+            }
+        }
+        long start = queueStart();
+        if (start >= 0) {
+            long target = offsetAt(Ledger.RESULTS, timeMs);
+            seekQueue(backwardOnly ? Math.min(start, target) : target);
+        }
+    }
+
+    /** Waits until the group has processed the entries from before a time. */
+    void awaitProcessed(long timeMs) {
+        for (Partition input : Ledger.ENTRIES) {
+            for (int second = 0; committed(Ledger.GROUP, input) < offsetAt(input, timeMs); second++) {
+                if (second == Simulation.PATIENCE_SECONDS) {
+                    throw new SimulationFailure("the group does not process " + input, null);
+                }
+                pass(1_000);
+            }
+        }
+    }
+
+    /** Returns the first offset from a time on, or the partition's end. */
+    private long offsetAt(Partition partition, long timeMs) {
+        var asked = ListOffsetsRequest.Partition.builder()
+                .partitionIndex(partition.number())
+                .timestamp(timeMs)
+                .build();
+        var request = ListOffsetsRequest.builder()
+                .replicaId(-1)
+                .topics(List.of(new ListOffsetsRequest.Topic(partition.topic(), List.of(asked))))
+                .timeoutMs(TIMEOUT_MS)
+                .build();
+        Function<ListOffsetsResponse, ListOffsetsResponse.Partition> answer =
+                response -> response.topics().get(0).partitions().get(0);
+        long offset = answer.apply(insist(request, ListOffsetsResponse.class, response -> answer.apply(response)
+                        .errorCode()))
+                .offset();
+        return offset >= 0 ? offset : offsetAt(partition, LATEST);
+    }
+
+    private long committed(String group, Partition input) {
+        return PlainRequests.committedOffset(
+                insist(PlainRequests.fetchOffset(group, input), OffsetFetchResponse.class, PlainRequests::errorOf));
+    }
+
+    /** Returns -1 if the queue has no start offset. */
+    private long queueStart() {
+        var request = new DescribeShareGroupOffsetsRequest(
+                List.of(new DescribeShareGroupOffsetsRequest.Group(Ledger.QUEUE, null)), false);
+        return insist(request, DescribeShareGroupOffsetsResponse.class, response -> response.groups()
+                        .get(0)
+                        .errorCode())
+                .groups()
+                .get(0)
+                .topics()
+                .stream()
+                .mapToLong(topic -> topic.partitions().get(0).startOffset())
+                .findAny()
+                .orElse(-1);
     }
 
     /** Restores the ledger's topics and offsets from what a lost cluster saved, and returns the answer for each partition. */
@@ -94,16 +170,16 @@ final class RestoreOperator extends ScriptedCluster {
                 if (each.shared()) {
                     seekQueue(each.offset());
                 } else {
-                    commit(new Partition(topic, each.partition()), each.offset());
+                    commit(each.group(), new Partition(topic, each.partition()), each.offset());
                 }
             }
         }
         return partitions;
     }
 
-    private void commit(Partition input, long offset) {
+    private void commit(String group, Partition input, long offset) {
         insist(
-                PlainRequests.commit(Ledger.GROUP, input, offset),
+                PlainRequests.commit(group, input, offset),
                 OffsetCommitResponse.class,
                 response -> response.topics().get(0).partitions().get(0).errorCode());
     }

@@ -51,6 +51,7 @@ public final class RestoreSimulation {
     private final SimWorld world;
     private final RandomGenerator random;
     private final RestorePlan plan;
+    private final boolean seeksBackwardOnly;
     private final SimCluster cluster;
     private final RestoreOperator operator;
     private final Ledger ledger;
@@ -59,11 +60,12 @@ public final class RestoreSimulation {
     /** By the key of an acknowledged record, how many copies have it. */
     private final Map<String, Integer> copied = new TreeMap<>();
 
-    private RestoreSimulation(SimOptions options, Variant variant, RestorePlan plan) {
+    private RestoreSimulation(SimOptions options, Variant variant, RestorePlan plan, boolean seeksBackwardOnly) {
         this.world = new SimWorld(options.seed(), new Trace(options.readable()));
         SimNetwork network = new SimNetwork(world);
         this.random = world.newRandom();
         this.plan = plan;
+        this.seeksBackwardOnly = seeksBackwardOnly;
         this.cluster = new SimCluster(
                 plan.brokers(),
                 1 + random.nextInt(2),
@@ -89,7 +91,12 @@ public final class RestoreSimulation {
     }
 
     public static SimResult run(SimOptions options, Variant variant, RestorePlan plan) {
-        RestoreSimulation run = new RestoreSimulation(options, variant, plan);
+        return run(options, variant, plan, true);
+    }
+
+    /** @param seeksBackwardOnly false lets the operator's seek move groups forward too, which makes them skip their backlog */
+    public static SimResult run(SimOptions options, Variant variant, RestorePlan plan, boolean seeksBackwardOnly) {
+        RestoreSimulation run = new RestoreSimulation(options, variant, plan, seeksBackwardOnly);
         SimWorld world = run.world;
         SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));
         return SimResult.of(options, failure, world, run.ledger.acknowledged().size(), 0, run.cluster.merges());
@@ -101,6 +108,13 @@ public final class RestoreSimulation {
         MetadataImage image = cluster.broker(1).broker().image();
         startClients();
         operator.pass(2_000);
+        // The operator will seek to this time. The oldest snapshot must have the results of all earlier input, and
+        // their markers.
+        long seekTimeMs = operator.millis();
+        if (!plan.isOneMoment()) {
+            operator.awaitProcessed(seekTimeMs);
+            operator.pass(500);
+        }
         long firstCopy = ledger.mark();
         Map<SimBroker, MemoryFileSystem> copies = plan.copies() == Copies.ARCHIVES ? archive() : snapshot();
 
@@ -124,7 +138,7 @@ public final class RestoreSimulation {
         producers.stop();
         if (plan.undo() == Undo.NEVER) {
             if (!plan.isOneMoment()) {
-                operator.rewindConsumers();
+                operator.seekConsumers(seekTimeMs, seeksBackwardOnly);
             }
             check(new Loss(firstCopy, restored, !plan.isOneMoment() || plan.keepsProducers()), image, stored);
         } else {

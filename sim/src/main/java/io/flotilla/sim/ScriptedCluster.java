@@ -18,6 +18,7 @@ import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
+import io.flotilla.wire.message.OffsetFetchRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
@@ -86,7 +87,9 @@ public class ScriptedCluster {
     <R extends ApiMessage> @Nullable R call(SimBroker broker, ApiMessage request, Class<R> type) {
         short version = request instanceof OffsetCommitRequest
                 ? PlainRequests.COMMIT_VERSION
-                : ApiKey.of(request.apiKey()).orElseThrow().highestVersion();
+                : request instanceof OffsetFetchRequest
+                        ? PlainRequests.OFFSET_FETCH_VERSION
+                        : ApiKey.of(request.apiKey()).orElseThrow().highestVersion();
         CompletableFuture<R> answer = new CompletableFuture<>();
         client.after(0, () -> {
             client.disconnect(broker.id());
@@ -113,6 +116,11 @@ public class ScriptedCluster {
             pass(100);
         }
         throw new SimulationFailure("the operator's request keeps failing: " + response, null);
+    }
+
+    /** Returns the time on the operator's clock, in milliseconds since 1970. */
+    long millis() {
+        return client.process().millis();
     }
 
     void pass(long ms) {

@@ -57,7 +57,7 @@ class UnexpectedStopTest {
                         Seeds.options(1),
                         variant,
                         new FailoverPlan(1, 1, 4_096, 20, true, FailoverPlan.Crash.BEFORE_THE_FAILOVER),
-                        false));
+                        FailoverSimulation.Switch.FAILOVER));
 
         final int start;
         final Function<Variant, SimResult> run;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Compares what the ledger's clients did with what a new {@code read_committed} consumer reads. Repeated work is no violation. */
+/** Compares what the ledger's clients did with what a new {@code read_committed} consumer reads. Repeated work is a violation only for a finished job, after a recovery without loss. */
 final class Audit {
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -65,11 +65,8 @@ final class Audit {
         }
     }
 
-    /**
-     * @param read the partition of each key that the consumer has read
-     * @param worked the keys that the queue has delivered
-     */
-    List<String> violations(Map<String, Partition> read, Set<String> worked, Loss loss) {
+    /** @param read the partition of each key that the consumer has read */
+    List<String> violations(Map<String, Partition> read, Consumed consumed, Loss loss) {
         List<String> found = new ArrayList<>();
         works.forEach((name, work) -> work.keys.forEach((partition, keys) -> {
             long kept = keys.stream().filter(read::containsKey).count();
@@ -95,10 +92,16 @@ final class Audit {
         read.forEach((key, partition) -> {
             if (Ledger.ENTRIES.contains(partition) && !processed.contains(key)) {
                 found.add("input " + key + " lacks its result");
-            } else if (partition.equals(Ledger.RESULTS) && !worked.contains(key)) {
+            } else if (partition.equals(Ledger.RESULTS) && !consumed.worked.contains(key)) {
                 found.add("the queue has dropped job " + key);
             }
+            if (partition.equals(LaggingGroup.INPUT) && !consumed.reported.contains(key)) {
+                found.add("the lagging group has skipped " + key);
+            }
         });
+        if (loss.equals(Loss.NONE)) {
+            consumed.repeated.forEach(job -> found.add("the queue has repeated the finished job " + job));
+        }
         return found;
     }
 

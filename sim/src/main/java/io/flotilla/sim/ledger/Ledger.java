@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Transactional producers write debits and credits to the same partitions, a group turns each into a larger result, and a queue works the
- * results off. Idempotent producers write notes beside them.
+ * results off, with some jobs in backoff. Another group lags far behind the entries. Idempotent producers write notes beside them.
  *
  * <p>A simulation creates the {@link #topics}, sends the {@link #QUEUE_SETTINGS}, starts and stops clients around its recovery, and ends with
  * {@link #check}. Call it only between events: {@code check} lets time pass.
@@ -44,9 +44,21 @@ public final class Ledger {
     public static final List<Partition> PARTITIONS =
             Stream.concat(ENTRIES.stream(), Stream.of(RESULTS, NOTES)).toList();
     public static final String GROUP = Copier.GROUP;
+    public static final String LAGGING_GROUP = "reports";
     public static final String QUEUE = "jobs";
     public static final IncrementalAlterConfigsRequest QUEUE_SETTINGS = ConfigRequests.group(
-            QUEUE, Map.of("share.auto.offset.reset", "earliest", "share.isolation.level", "read_committed"));
+            QUEUE,
+            Map.of(
+                    "share.auto.offset.reset",
+                    "earliest",
+                    "share.isolation.level",
+                    "read_committed",
+                    "share.redelivery.backoff.ms",
+                    "3000",
+                    "share.redelivery.backoff.max.ms",
+                    "3000",
+                    "share.delivery.count.limit",
+                    "10"));
 
     private static final int TELLERS = 3;
     private static final int RESULTS_PER_INPUT = 2;
@@ -63,7 +75,7 @@ public final class Ledger {
     private final Map<Subnet, ClientOracle> oracles = new EnumMap<>(Subnet.class);
     private final Set<SimClient> survivors = new HashSet<>();
     private final List<SimClient> workers = new ArrayList<>();
-    private final Set<String> worked = new HashSet<>();
+    private final Consumed consumed = new Consumed();
 
     /** @param pauseMs the mean time between two transactions of a producer */
     public Ledger(SimNetwork network, int pauseMs) {
@@ -104,7 +116,7 @@ public final class Ledger {
         return producers;
     }
 
-    /** Starts the group and the queue. Stop them before a recovery that reuses offsets. */
+    /** Starts the groups and the queue. Stop them before a recovery that reuses offsets. */
     public Deployment startConsumers(Target target) {
         Deployment consumers = deploy(target);
         for (Partition input : ENTRIES) {
@@ -114,9 +126,11 @@ public final class Ledger {
                     (client, directory) ->
                             new Copier(client, history, directory, oracle(target), input, RESULTS, RESULTS_PER_INPUT)));
         }
+        consumers.run(new LaggingGroup(
+                consumers.newClient("reporter"), history, target.brokers(), oracle(target), consumed.reported::add));
         SimClient worker = consumers.newClient("worker");
         workers.add(worker);
-        new QueueWorker(worker, target.brokers(), worked::add).start();
+        new QueueWorker(worker, target.brokers(), consumed).start();
         return consumers;
     }
 
@@ -137,7 +151,7 @@ public final class Ledger {
 
     /** Whether the queue has delivered a job, which also means that the group has committed. */
     public boolean hasWorkedOffAJob() {
-        return !worked.isEmpty();
+        return !consumed.worked.isEmpty();
     }
 
     /** Returns the present moment, for a {@link Loss}. */
@@ -169,9 +183,9 @@ public final class Ledger {
     }
 
     /**
-     * Lets each running producer write once more, waits for the group and the queue, and stops all clients.
+     * Lets each running producer write once more, waits for the groups and the queue, and stops all clients.
      *
-     * @throws SimulationFailure if a client cannot finish, an input lacks its result, a job is dropped, a partition shows half a transaction,
+     * @throws SimulationFailure if a client cannot finish, an input lacks its result, a job is dropped or repeated without a loss, the lagging group skips an entry, a partition shows half a transaction,
      *     or an acknowledged record cannot be read
      */
     public void check(Target target, Loss loss) {
@@ -187,7 +201,7 @@ public final class Ledger {
         Map<String, Partition> read = read(target, Reads.COMMITTED_ANYWHERE);
         awaitNone(() -> {
             Audit audit = new Audit(history);
-            List<String> violations = audit.violations(read, worked, loss);
+            List<String> violations = audit.violations(read, consumed, loss);
             // Earlier audits miss what the readers have not reached yet.
             audit.excuses().forEach(excuse -> world.excuse(excuse, violations.isEmpty()));
             return violations;

@@ -12,29 +12,39 @@ import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import io.flotilla.wire.message.ShareGroupHeartbeatResponse;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Records;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import java.util.stream.Stream;
 
-/** A share group member that works off the results, a few at a time, and accepts each. On its client's loop. */
+/** A share group member that works off the results, a few at a time. Some jobs fail once, and wait in backoff while it finishes later ones. On its client's loop. */
 final class QueueWorker {
     private static final Partition JOBS = Ledger.RESULTS;
     private static final int TIMEOUT_MS = 2_500;
     private static final int PAUSE_MS = 200;
     private static final int MAX_RECORDS = 30;
     private static final List<Byte> ACCEPT = List.of((byte) 1);
+    private static final List<Byte> RELEASE = List.of((byte) 2);
+    private static final int ONE_FAILURE_IN = 8;
 
     private final SimClient client;
     private final Directory directory;
     private final CoordinatorCalls coordinator;
-    private final Consumer<String> worked;
+    private final Consumed consumed;
 
-    /** @param worked gets the key of each job, before the worker accepts it */
-    QueueWorker(SimClient client, int brokers, Consumer<String> worked) {
+    /** The acknowledgements for one response, and the keys of the jobs that they accept. */
+    private record Answers(List<AcknowledgementBatch> batches, List<String> accepted) {
+        Answers() {
+            this(new ArrayList<>(), new ArrayList<>());
+        }
+    }
+
+    QueueWorker(SimClient client, int brokers, Consumed consumed) {
         this.client = client;
         this.directory = new Directory(client, brokers);
         this.coordinator = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, Ledger.QUEUE);
-        this.worked = worked;
+        this.consumed = consumed;
     }
 
     void start() {
@@ -58,15 +68,15 @@ final class QueueWorker {
     }
 
     private void openSession() {
-        client.after(PAUSE_MS, () -> fetch(0, List.of()));
+        client.after(PAUSE_MS, () -> fetch(0, new Answers()));
     }
 
-    private void fetch(int epoch, List<AcknowledgementBatch> done) {
+    private void fetch(int epoch, Answers done) {
         if (!directory.knows(JOBS)) {
             openSession();
             return;
         }
-        var partition = new ShareFetchRequest.Partition(JOBS.number(), done);
+        var partition = new ShareFetchRequest.Partition(JOBS.number(), done.batches());
         var request = ShareFetchRequest.builder()
                 .groupId(Ledger.QUEUE)
                 .memberId(client.name())
@@ -85,8 +95,13 @@ final class QueueWorker {
                 directory.forget(JOBS);
                 openSession();
             } else {
-                var accepted = partitions(response).flatMap(this::work).toList();
-                client.after(PAUSE_MS, () -> fetch(epoch + 1, accepted));
+                // A response may leave out a partition that has no news.
+                if (partitions(response).allMatch(answer -> answer.acknowledgeErrorCode() == ErrorCode.NONE.code())) {
+                    consumed.finished.addAll(done.accepted());
+                }
+                Answers next = new Answers();
+                partitions(response).forEach(answer -> work(answer, next));
+                client.after(PAUSE_MS, () -> fetch(epoch + 1, next));
             }
         });
     }
@@ -95,17 +110,27 @@ final class QueueWorker {
         return response.responses().stream().flatMap(topic -> topic.partitions().stream());
     }
 
-    private Stream<AcknowledgementBatch> work(ShareFetchResponse.Partition answer) {
-        var acquired = answer.acquiredRecords();
+    private void work(ShareFetchResponse.Partition answer, Answers answers) {
+        Map<Long, String> keys = new HashMap<>();
         BatchCursor cursor = new BatchCursor().wrap(answer.records());
         while (cursor.next() == BatchCursor.Step.BATCH) {
-            Records.list(cursor.batch(), 1 << 20).stream()
-                    .filter(job -> acquired.stream()
-                            .anyMatch(
-                                    range -> range.firstOffset() <= job.offset() && job.offset() <= range.lastOffset()))
-                    .forEach(job -> worked.accept(job.keyText()));
+            if (!cursor.batch().isControl()) {
+                Records.list(cursor.batch(), 1 << 20).forEach(job -> keys.put(job.offset(), job.keyText()));
+            }
         }
-        return acquired.stream()
-                .map(range -> new AcknowledgementBatch(range.firstOffset(), range.lastOffset(), ACCEPT));
+        for (var range : answer.acquiredRecords()) {
+            for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+                String job = keys.get(offset);
+                if (consumed.finished.contains(job)) {
+                    consumed.repeated.add(job);
+                }
+                boolean fails = job != null && range.deliveryCount() == 1 && job.hashCode() % ONE_FAILURE_IN == 0;
+                if (job != null && !fails) {
+                    consumed.worked.add(job);
+                    answers.accepted().add(job);
+                }
+                answers.batches().add(new AcknowledgementBatch(offset, offset, fails ? RELEASE : ACCEPT));
+            }
+        }
     }
 }

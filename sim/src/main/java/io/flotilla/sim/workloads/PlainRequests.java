@@ -8,6 +8,8 @@ import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
+import io.flotilla.wire.message.OffsetFetchRequest;
+import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import java.util.List;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class PlainRequests {
     /** A version of OffsetCommit that names topics. */
     public static final int COMMIT_VERSION = 8;
+
+    /** A version of OffsetFetch that names topics. */
+    public static final int OFFSET_FETCH_VERSION = 9;
 
     private static final int FETCH_BYTES = 1 << 20;
 
@@ -54,6 +59,35 @@ public final class PlainRequests {
                         .partitions(List.of(position))
                         .build()))
                 .build();
+    }
+
+    /** Returns a request for a group's stable offset, in {@link #OFFSET_FETCH_VERSION}. */
+    public static OffsetFetchRequest fetchOffset(String group, Partition partition) {
+        return OffsetFetchRequest.builder()
+                .requireStable(true)
+                .groups(List.of(OffsetFetchRequest.Group.builder()
+                        .groupId(group)
+                        .topics(List.of(OffsetFetchRequest.GroupTopic.builder()
+                                .name(partition.topic())
+                                .partitionIndexes(List.of(partition.number()))
+                                .build()))
+                        .build()))
+                .build();
+    }
+
+    /** Returns the error of the response to {@link #fetchOffset}. */
+    public static int errorOf(OffsetFetchResponse response) {
+        short error = response.groups().get(0).errorCode();
+        return error != ErrorCode.NONE.code() ? error : partitionOf(response).errorCode();
+    }
+
+    /** Returns the offset in a successful response to {@link #fetchOffset}; -1 if the group has none. */
+    public static long committedOffset(OffsetFetchResponse response) {
+        return partitionOf(response).committedOffset();
+    }
+
+    private static OffsetFetchResponse.GroupPartition partitionOf(OffsetFetchResponse response) {
+        return response.groups().get(0).topics().get(0).partitions().get(0);
     }
 
     /** Returns a request that sets the start offset of a share group without members. */

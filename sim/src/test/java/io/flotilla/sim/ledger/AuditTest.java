@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,10 +17,12 @@ class AuditTest {
     private final History history = new History(() -> 0);
     private final Map<String, Partition> read = new TreeMap<>(
             Map.of("debit", INPUT, "credit", INPUT, "p<debit", Ledger.RESULTS, "p<credit", Ledger.RESULTS));
-    private final Set<String> worked = new HashSet<>(Set.of("p<debit", "p<credit"));
+    private final Consumed consumed = new Consumed();
 
     @BeforeEach
     void commitATransfer() {
+        consumed.worked.addAll(List.of("p<debit", "p<credit"));
+        consumed.reported.addAll(List.of("debit", "credit"));
         history.add(new Event.Enlisted("t", INPUT, "debit"));
         history.add(new Event.Enlisted("t", INPUT, "credit"));
         history.add(new Event.TransactionCommitAnswered("t", true));
@@ -31,16 +31,29 @@ class AuditTest {
     @Test
     void repeatedWorkPasses() {
         read.put("q<debit", Ledger.RESULTS);
-        worked.add("q<debit");
+        consumed.worked.add("q<debit");
         assertThat(violations(Loss.NONE)).isEmpty();
     }
 
     @Test
     void noLossExcusesASkippedInputOrADroppedJob() {
         read.remove("p<debit");
-        worked.remove("p<credit");
+        consumed.worked.remove("p<credit");
         assertThat(violations(new Loss(0, 3, true)))
                 .containsExactly("input debit lacks its result", "the queue has dropped job p<credit");
+    }
+
+    @Test
+    void noLossExcusesASkippedBacklog() {
+        consumed.reported.remove("debit");
+        assertThat(violations(new Loss(0, 3, true))).containsExactly("the lagging group has skipped debit");
+    }
+
+    @Test
+    void onlyALossExcusesARepeatOfAFinishedJob() {
+        consumed.repeated.add("p<debit");
+        assertThat(violations(new Loss(0, 3, false))).isEmpty();
+        assertThat(violations(Loss.NONE)).containsExactly("the queue has repeated the finished job p<debit");
     }
 
     @Test
@@ -60,6 +73,6 @@ class AuditTest {
     }
 
     private List<String> violations(Loss loss) {
-        return new Audit(history).violations(read, worked, loss);
+        return new Audit(history).violations(read, consumed, loss);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.sim.FailoverPlan;
 import io.flotilla.sim.FailoverPlan.Crash;
 import io.flotilla.sim.FailoverSimulation;
+import io.flotilla.sim.FailoverSimulation.Switch;
 import io.flotilla.sim.Seeds;
 import io.flotilla.sim.SimOptions;
 import io.flotilla.sim.SimResult;
@@ -19,22 +20,30 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Failovers of the ledger. {@code -Dflotilla.sim.failovers=COUNT} plays more seeds, {@code -Dflotilla.sim.first=SEED} others, and
+ * Failovers and promotions of the ledger. {@code -Dflotilla.sim.failovers=COUNT} and {@code -Dflotilla.sim.promotions=COUNT} play more seeds, {@code -Dflotilla.sim.first=SEED} others, and
  * {@code -Dflotilla.sim.trace=true} prints what happens.
  */
 class FailoverSimulationTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
-    private static final int COUNT = Integer.getInteger("flotilla.sim.failovers", 1);
     private static final boolean TRACE = Boolean.getBoolean("flotilla.sim.trace");
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
 
     @Test
-    void seedsPass() {
-        List<String> failures = LongStream.range(FIRST, FIRST + COUNT)
+    void failoversPass() {
+        assertSeedsPass(Switch.FAILOVER, Integer.getInteger("flotilla.sim.failovers", 1));
+    }
+
+    @Test
+    void promotionsPass() {
+        assertSeedsPass(Switch.PROMOTION, Integer.getInteger("flotilla.sim.promotions", 1));
+    }
+
+    private static void assertSeedsPass(Switch kind, int count) {
+        List<String> failures = LongStream.range(FIRST, FIRST + count)
                 .parallel()
-                .mapToObj(seed -> failure(seed, FailoverPlan.draw(seed), false))
+                .mapToObj(seed -> failure(seed, FailoverPlan.draw(seed), kind))
                 .flatMap(Optional::stream)
                 .toList();
         assertThat(failures).isEmpty();
@@ -44,7 +53,7 @@ class FailoverSimulationTest {
     @ParameterizedTest
     @EnumSource(Crash.class)
     void theRewindSurvivesANewMetadataLeaderAndALivingSource(Crash crash) {
-        assertThat(failure(1, new FailoverPlan(1, 3, 2_048, 20, false, crash), false))
+        assertThat(failure(1, new FailoverPlan(1, 3, 2_048, 20, false, crash), Switch.FAILOVER))
                 .isEmpty();
     }
 
@@ -53,22 +62,21 @@ class FailoverSimulationTest {
     void withTheNewestOffsetsAnInputLacksItsResult() {
         FailoverPlan slow = new FailoverPlan(1, 1, 4_096, 20, true, Crash.NEVER);
         assertThat(LongStream.rangeClosed(1, 10)
-                        .mapToObj(seed -> failure(seed, slow, true))
+                        .mapToObj(seed -> failure(seed, slow, Switch.FAILOVER_WITH_NEWEST_OFFSETS))
                         .flatMap(Optional::stream)
                         .findFirst())
                 .hasValueSatisfying(problem -> assertThat(problem).contains("lacks its result"));
     }
 
     /** Prints each result at once, so that a long run shows its progress. */
-    private static Optional<String> failure(long seed, FailoverPlan plan, boolean newestOffsets) {
+    private static Optional<String> failure(long seed, FailoverPlan plan, Switch kind) {
         SimOptions options = Seeds.options(seed);
-        SimResult result =
-                FailoverSimulation.run(TRACE ? options.withTrace() : options, Variant.RIGHT, plan, newestOffsets);
+        SimResult result = FailoverSimulation.run(TRACE ? options.withTrace() : options, Variant.RIGHT, plan, kind);
         result.notes().forEach(System.out::println);
         Optional<String> problem = result.passed()
                 ? Optional.of("too few records were acknowledged").filter(text -> result.acknowledged() <= 20)
                 : Optional.of(result.failure().getMessage());
-        String name = "seed %d, %s: ".formatted(seed, plan);
+        String name = "%s of seed %d, %s: ".formatted(kind, seed, plan);
         System.out.println(name + problem.orElse("passed"));
         return problem.map(name::concat);
     }

@@ -8,6 +8,7 @@ import io.flotilla.sim.workloads.CoordinatorCalls;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.PartitionReader;
+import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.workloads.transactions.TransactionalBatches.Write;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
 import io.flotilla.sim.world.SimClient;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Copier implements TransactionJob {
     public static final String GROUP = "copier";
-    private static final int OFFSET_FETCH_VERSION = 9;
     private static final int MAX_RECORDS = 20;
 
     private final SimClient client;
@@ -74,33 +74,20 @@ public final class Copier implements TransactionJob {
     public void recover(Runnable ready) {
         reader.stop();
         buffered.clear();
-        OffsetFetchRequest request = OffsetFetchRequest.builder()
-                .requireStable(true)
-                .groups(List.of(OffsetFetchRequest.Group.builder()
-                        .groupId(GROUP)
-                        .topics(List.of(OffsetFetchRequest.GroupTopic.builder()
-                                .name(input.topic())
-                                .partitionIndexes(List.of(input.number()))
-                                .build()))
-                        .build()))
-                .build();
-        group.call(request, OFFSET_FETCH_VERSION, OffsetFetchResponse.class, Copier::errorOf, answer -> {
-            if (answer.error() == ErrorCode.NONE) {
-                reader.start(Math.max(0, partitionOf(answer.response()).committedOffset()));
-                ready.run();
-            } else {
-                client.world().fail(client.name() + ": OffsetFetch fails with " + answer.error(), null);
-            }
-        });
-    }
-
-    private static int errorOf(OffsetFetchResponse response) {
-        short error = response.groups().get(0).errorCode();
-        return error != ErrorCode.NONE.code() ? error : partitionOf(response).errorCode();
-    }
-
-    private static OffsetFetchResponse.GroupPartition partitionOf(OffsetFetchResponse response) {
-        return response.groups().get(0).topics().get(0).partitions().get(0);
+        OffsetFetchRequest request = PlainRequests.fetchOffset(GROUP, input);
+        group.call(
+                request,
+                PlainRequests.OFFSET_FETCH_VERSION,
+                OffsetFetchResponse.class,
+                PlainRequests::errorOf,
+                answer -> {
+                    if (answer.error() == ErrorCode.NONE) {
+                        reader.start(Math.max(0, PlainRequests.committedOffset(answer.response())));
+                        ready.run();
+                    } else {
+                        client.world().fail(client.name() + ": OffsetFetch fails with " + answer.error(), null);
+                    }
+                });
     }
 
     @Override
