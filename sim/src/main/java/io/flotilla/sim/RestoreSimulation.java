@@ -94,7 +94,7 @@ public final class RestoreSimulation {
         return run(options, variant, plan, true);
     }
 
-    /** @param seeksBackwardOnly false lets the operator's seek move groups forward too, which makes them skip their backlog */
+    /** Without {@code seeksBackwardOnly}, the operator's seek also moves groups forward, past their backlog. */
     public static SimResult run(SimOptions options, Variant variant, RestorePlan plan, boolean seeksBackwardOnly) {
         RestoreSimulation run = new RestoreSimulation(options, variant, plan, seeksBackwardOnly);
         SimWorld world = run.world;

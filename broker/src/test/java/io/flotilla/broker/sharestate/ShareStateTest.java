@@ -47,7 +47,7 @@ class ShareStateTest {
         long first = start + 1 + random.nextInt(2);
         while (first < END) {
             long last = Math.min(END - 1, first + random.nextInt(3));
-            ranges.add(new StateRange(first, last, DeliveryState.values()[random.nextInt(4)], random.nextInt(3)));
+            ranges.add(new StateRange(first, last, DeliveryState.of((byte) random.nextInt(5)), random.nextInt(3)));
             first = last + 1 + random.nextInt(2);
         }
         return new ShareState(start, ranges);

@@ -148,10 +148,7 @@ class MirroredQueueTest extends MirrorScenario {
     void aSourceThatTellsOnlyStartOffsetsGetsAWarningUntilTheQueueIsEmpty() {
         source.queueStart = 1;
         link("kafka");
-        assertThat(hazards())
-                .singleElement()
-                .asString()
-                .contains("workers repeats here the finished jobs", "up to 3 jobs");
+        assertThat(hazards()).singleElement().asString().contains("workers may repeat finished jobs here", "up to 4,");
         source.queueStart = 5;
         cluster.run(ROUNDS_MS);
         assertThat(hazards()).isEmpty();
@@ -159,7 +156,7 @@ class MirroredQueueTest extends MirrorScenario {
 
     @Test
     void theLargestWindowFitsTwice() {
-        int waiting = 10_000;
+        long waiting = 10_000;
         IntStream.range(0, 20)
                 .forEach(batch ->
                         source.append(plain(Collections.nCopies(1_000, "j").toArray(String[]::new))));

@@ -8,7 +8,6 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.link.SourceShareGroups.Position;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceException;
-import io.flotilla.broker.model.Counts;
 import io.flotilla.broker.sharestate.ShareState;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
@@ -131,8 +130,7 @@ final class ShareGroupSync {
                             : safeStates.getOrDefault(new GroupSync.Place(id, mirror.topicId(), number), newest);
                     copies.add(withStates(copy, safe.before(partition.copiedOffset()), newest));
                     finished.merge(id, newest.finishedCount(), Long::sum);
-                    // The job at the start offset is unfinished.
-                    long following = Math.max(0, partition.copiedOffset() - newest.startOffset() - 1);
+                    long following = partition.copiedOffset() - newest.startOffset();
                     unknown.merge(id, position.whole() ? 0 : following, Long::sum);
                 } else {
                     // Kafka stores no start before the first acknowledgement. So take the end at which the mirror first
@@ -209,10 +207,8 @@ final class ShareGroupSync {
                     .add(
                             Hazards.Kind.REPEATED_JOBS,
                             id,
-                            "share group " + id
-                                    + " repeats here the finished jobs that follow an unfinished one, up to "
-                                    + Counts.of(jobs, "job") + ", because " + reason
-                                    + "; to avoid that, let its workers empty the queue before you promote");
+                            "share group " + id + " may repeat finished jobs here, up to " + jobs + ", because "
+                                    + reason + "; make sure that its jobs can run twice");
         }
     }
 

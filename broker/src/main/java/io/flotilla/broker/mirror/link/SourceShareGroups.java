@@ -86,7 +86,7 @@ final class SourceShareGroups {
                     if (refused.isEmpty() || refused.size() >= ids.size()) {
                         return Futures.done();
                     }
-                    refused.forEach(failures::remove);
+                    refused.forEach(id -> failures.remove(id));
                     return describe(coordinator, refused);
                 })
                 .exceptionally(failure -> {
