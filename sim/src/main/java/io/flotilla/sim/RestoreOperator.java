@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
@@ -44,6 +45,9 @@ import org.jspecify.annotations.NullMarked;
 final class RestoreOperator extends ScriptedCluster {
     private static final int DEADLOCK_SECONDS = 10;
     private static final long LATEST = -1;
+
+    /** In offsets. More than the lagging group reads during the snapshots. */
+    private static final int MIN_BACKLOG = 20;
 
     private int waitedSeconds;
 
@@ -92,15 +96,30 @@ final class RestoreOperator extends ScriptedCluster {
         }
     }
 
-    /** Waits until the group has processed the entries from before a time. */
-    void awaitProcessed(long timeMs) {
+    /**
+     * Lets time pass, and returns a time to seek to after a restore from snapshots that begin now. The lagging group has yet to read many
+     * entries from before it. The other group has processed them all, because a seek cannot bring back the results of earlier input.
+     */
+    long awaitSeekTime() {
+        Partition lagging = Ledger.LAGGING_INPUT;
+        awaitEachSecond(() -> {
+            long offset = committed(Ledger.LAGGING_GROUP, lagging);
+            return offset >= 0 && offsetAt(lagging, LATEST) - offset >= MIN_BACKLOG;
+        });
+        long timeMs = millis();
         for (Partition input : Ledger.ENTRIES) {
-            for (int second = 0; committed(Ledger.GROUP, input) < offsetAt(input, timeMs); second++) {
-                if (second == Simulation.PATIENCE_SECONDS) {
-                    throw new SimulationFailure("the group does not process " + input, null);
-                }
-                pass(1_000);
+            awaitEachSecond(() -> committed(Ledger.GROUP, input) >= offsetAt(input, timeMs));
+        }
+        pass(500); // The results' markers are written.
+        return timeMs;
+    }
+
+    private void awaitEachSecond(BooleanSupplier progress) {
+        for (int second = 0; !progress.getAsBoolean(); second++) {
+            if (second == Simulation.PATIENCE_SECONDS) {
+                throw new SimulationFailure("the groups make no progress", null);
             }
+            pass(1_000);
         }
     }
 

@@ -108,13 +108,7 @@ public final class RestoreSimulation {
         MetadataImage image = cluster.broker(1).broker().image();
         startClients();
         operator.pass(2_000);
-        // The operator will seek to this time. The oldest snapshot must have the results of all earlier input, and
-        // their markers.
-        long seekTimeMs = operator.millis();
-        if (!plan.isOneMoment()) {
-            operator.awaitProcessed(seekTimeMs);
-            operator.pass(500);
-        }
+        long seekTimeMs = plan.isOneMoment() ? 0 : operator.awaitSeekTime();
         long firstCopy = ledger.mark();
         Map<SimBroker, MemoryFileSystem> copies = plan.copies() == Copies.ARCHIVES ? archive() : snapshot();
 

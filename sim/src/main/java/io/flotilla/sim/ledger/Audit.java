@@ -95,7 +95,7 @@ final class Audit {
             } else if (partition.equals(Ledger.RESULTS) && !consumed.worked.contains(key)) {
                 found.add("the queue has dropped job " + key);
             }
-            if (partition.equals(LaggingGroup.INPUT) && !consumed.reported.contains(key)) {
+            if (partition.equals(Ledger.LAGGING_INPUT) && !consumed.reported.contains(key)) {
                 found.add("the lagging group has skipped " + key);
             }
         });

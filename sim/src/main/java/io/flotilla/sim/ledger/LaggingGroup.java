@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A group that handles entries far slower than they arrive, and so keeps a backlog until the simulation concludes. On its client's loop. */
 final class LaggingGroup implements Workload {
-    static final Partition INPUT = Ledger.ENTRIES.get(0);
+    private static final Partition INPUT = Ledger.LAGGING_INPUT;
     private static final int PAUSE_MS = 4_000;
 
     private final SimClient client;

@@ -45,6 +45,7 @@ public final class Ledger {
             Stream.concat(ENTRIES.stream(), Stream.of(RESULTS, NOTES)).toList();
     public static final String GROUP = Copier.GROUP;
     public static final String LAGGING_GROUP = "reports";
+    public static final Partition LAGGING_INPUT = ENTRIES.get(0);
     public static final String QUEUE = "jobs";
     public static final IncrementalAlterConfigsRequest QUEUE_SETTINGS = ConfigRequests.group(
             QUEUE,
