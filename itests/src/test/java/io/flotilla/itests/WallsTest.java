@@ -37,6 +37,7 @@ import io.flotilla.log.LogOffsets;
 import io.flotilla.log.LogView;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.StoredRecords;
+import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.raft.core.QuorumView;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.host.LeaderControl;
@@ -197,6 +198,22 @@ class WallsTest {
                         .or(named("java.nio.file.Files"))
                         .or(named("java.io.File"))
                         .or(named("java.io.RandomAccessFile")))
+                .check(PRODUCT);
+    }
+
+    /** The exceptions delete only saved lists and state, or are stores that pass the call on. */
+    @Test
+    void oneGateDeletesObjectsWithRecords() {
+        noClasses()
+                .that(not(named(BROKER + ".objectstore.write.DeletionGate"))
+                        .and(not(in(BROKER + ".objectstore.backup")))
+                        .and(not(named(BROKER + ".objectstore.generation.SupersededHistory")))
+                        .and(not(JavaClass.Predicates.assignableTo(ObjectStore.class))))
+                .should()
+                .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+                        "is ObjectStore.delete",
+                        access -> access.getName().equals("delete")
+                                && access.getTargetOwner().isAssignableTo(ObjectStore.class)))
                 .check(PRODUCT);
     }
 

@@ -58,6 +58,12 @@ public record Generation(
                 Math.min(cleanedOffset, Math.max(logCleaned, endOffset)));
     }
 
+    /** Whether it lists the object of this name. Requires objects without overlap, as in a leader's generation. */
+    public boolean names(ObjectName name) {
+        List<RemoteObject> rest = RemoteObject.endingAfter(objects, name.baseOffset());
+        return !rest.isEmpty() && rest.get(0).name().equals(name);
+    }
+
     /** With gaps in place of the other objects. */
     public Generation retain(Predicate<RemoteObject> kept) {
         return withObjects(objects.stream().filter(kept).toList());

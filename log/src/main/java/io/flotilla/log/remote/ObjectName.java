@@ -47,6 +47,11 @@ public record ObjectName(long baseOffset, long endOffset, int term, long nonce) 
         }
     }
 
+    /** Reads the last part of a key; see {@link #parse}. */
+    public static Optional<ObjectName> ofKey(String key) {
+        return parse(key.substring(key.lastIndexOf('/') + 1));
+    }
+
     /** Whether this object holds all offsets of another. */
     public boolean covers(ObjectName other) {
         return baseOffset <= other.baseOffset && other.endOffset <= endOffset;

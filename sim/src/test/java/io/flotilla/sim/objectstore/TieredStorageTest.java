@@ -185,10 +185,9 @@ class TieredStorageTest {
         tier.write(2);
         tier.await(() -> tier.log().manifest().endOffset() == tier.log().logEndOffset());
 
-        assertThat(tier.log().manifest().objects().get(0).baseOffset()).isZero();
+        assertThat(tier.log().manifest().objects().get(0).baseOffset()).isEqualTo(start);
         tier.store.heal();
         tier.check();
-        assertThat(tier.log().manifest().objects().get(0).baseOffset()).isEqualTo(start);
     }
 
     @Test

@@ -4,16 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.objectstore.backup.Folders;
-import io.flotilla.broker.objectstore.generation.RestorePoint;
-import io.flotilla.broker.objectstore.generation.RestorePoints;
-import io.flotilla.broker.objectstore.undo.UndoList;
-import io.flotilla.log.remote.ObjectName;
-import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.broker.objectstore.write.DeletionGate;
 import io.flotilla.log.remote.Origin;
-import java.io.IOException;
-import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +34,8 @@ record InheritedObjects(BackupContext context) {
     }
 
     private CompletableFuture<Void> sweep(Origin deleted, Origin heir) {
-        return context.call(store -> unneeded(store, deleted, heir))
-                .thenCompose(keys -> context.tier().store().delete(context.loop(), keys))
-                .thenAccept(count -> {});
+        return DeletionGate.deleteInherited(context.tier(), context.loop(), deleted, heir)
+                .thenRun(() -> {});
     }
 
     private static @Nullable TopicInfo livingHeir(MetadataImage image, UUID deleted) {
@@ -53,27 +44,5 @@ record InheritedObjects(BackupContext context) {
             heir = image.heirOf(heir);
         }
         return heir == null ? null : image.topic(heir);
-    }
-
-    /** Goes by what the heir has saved, so the heir's own backup stays whole. */
-    private List<String> unneeded(ObjectStore store, Origin deleted, Origin heir) throws IOException {
-        RestorePoint saved = new RestorePoints(store).saved(heir);
-        if (!saved.problems().isEmpty()) {
-            return List.of();
-        }
-        boolean hasOwnCopy = saved.isCopy()
-                && saved.objects().stream().allMatch(object -> object.origin().equals(heir));
-        String prefix = hasOwnCopy ? deleted.copyPrefix() : deleted.prefix();
-        Set<String> needed = context.tier().loans(store).lentKeys(deleted);
-        // An heir from before format version 6 has no loan.
-        UndoList.read(store, heir).keys().forEach(needed::add);
-        return new Folders(store)
-                .listAll(prefix).stream()
-                        .map(ObjectStore.Listed::key)
-                        .filter(key -> !needed.contains(key))
-                        .filter(key -> ObjectName.parse(key.substring(prefix.length()))
-                                .filter(name -> hasOwnCopy || name.endOffset() <= saved.startOffset())
-                                .isPresent())
-                        .toList();
     }
 }

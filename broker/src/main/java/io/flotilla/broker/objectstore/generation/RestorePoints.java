@@ -3,6 +3,7 @@ package io.flotilla.broker.objectstore.generation;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
@@ -15,15 +16,12 @@ import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds what the object store has of a partition, whichever way it was saved. Blocks; thread-safe. */
@@ -163,37 +161,14 @@ public final class RestorePoints {
 
     /** The objects of a point that the store does not list, by offset. */
     public Set<RemoteObject> missing(RestorePoint point) throws ObjectStoreException {
-        Map<String, ListedRange> ranges = new HashMap<>();
+        ObjectLookup lookup = new ObjectLookup(store);
         Set<RemoteObject> missing = new LinkedHashSet<>();
         for (RemoteObject object : point.objects()) {
-            String key = point.key(object);
-            String prefix = key.substring(0, key.lastIndexOf('/') + 1);
-            ListedRange range = ranges.get(prefix);
-            if (range == null || !range.covers(key)) {
-                range = ListedRange.from(store, prefix, key);
-                ranges.put(prefix, range);
-            }
-            if (!range.keys().contains(key)) {
+            if (lookup.find(point.key(object)).isEmpty()) {
                 missing.add(object);
             }
         }
         return missing;
-    }
-
-    /** One page of a listing, so that a long history takes little memory. */
-    private record ListedRange(String firstKey, ObjectStore.Page page, Set<String> keys) {
-        static ListedRange from(ObjectStore store, String prefix, String key) throws ObjectStoreException {
-            // Without its last character, a key sorts just before itself.
-            ObjectStore.Page page = store.list(prefix, key.substring(0, key.length() - 1));
-            return new ListedRange(
-                    key,
-                    page,
-                    page.objects().stream().map(ObjectStore.Listed::key).collect(Collectors.toSet()));
-        }
-
-        boolean covers(String key) {
-            return key.compareTo(firstKey) >= 0 && (!page.hasMore() || key.compareTo(page.lastKey()) <= 0);
-        }
     }
 
     /** Saves a result of {@link #find} as the state from which all replicas of a restored partition create their logs. */

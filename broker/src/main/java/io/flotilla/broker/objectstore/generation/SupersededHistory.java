@@ -75,13 +75,11 @@ public record SupersededHistory(RestorePoint point, List<String> otherKeys) {
                 .read(object, isManifest ? SupersededHistory::decodeManifest : SupersededHistory::decode);
     }
 
-    /** The keys of the objects of all histories that were superseded after a time. */
-    public static Set<String> keysAfter(ObjectStore store, Origin origin, long afterMs) throws IOException {
+    /** The keys of the objects of all histories of a partition. */
+    public static Set<String> allKeys(ObjectStore store, Origin origin) throws IOException {
         Set<String> keys = new HashSet<>();
         for (long timeMs : times(store, origin)) {
-            if (timeMs > afterMs) {
-                read(store, origin, timeMs).keys().forEach(keys::add);
-            }
+            read(store, origin, timeMs).keys().forEach(keys::add);
         }
         return keys;
     }
@@ -94,10 +92,19 @@ public record SupersededHistory(RestorePoint point, List<String> otherKeys) {
         new Folders(store).save(folder(origin, nowMs), Revision.ONLY, this::encode);
     }
 
-    public static void delete(ObjectStore store, Origin origin, long timeMs) throws ObjectStoreException {
+    /** Deletes the object that describes a history. Returns false if the store refuses. */
+    public static boolean delete(ObjectStore store, Origin origin, long timeMs) throws ObjectStoreException {
         Listed object = list(store, origin).get(timeMs);
-        if (object != null) {
-            store.delete(List.of(object.key()));
+        try {
+            if (object != null) {
+                store.delete(List.of(object.key()));
+            }
+            return true;
+        } catch (ObjectStoreException e) {
+            if (e.kind() != ObjectStoreException.Kind.REFUSED) {
+                throw e;
+            }
+            return false;
         }
     }
 

@@ -112,7 +112,7 @@ public record Loans(ObjectStore store, MetadataImage image, long nowMs) {
         return Stream.of(
                         point.objects().stream().map(point::key),
                         UndoList.read(store, borrower).keys(),
-                        SupersededHistory.keysAfter(store, borrower, Long.MIN_VALUE).stream())
+                        SupersededHistory.allKeys(store, borrower).stream())
                 .flatMap(keys -> keys);
     }
 

@@ -7,6 +7,7 @@ import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
@@ -73,8 +74,9 @@ public final class PartitionRescue {
     }
 
     private boolean isLost(DeletedRange range) throws ObjectStoreException {
+        ObjectLookup lookup = new ObjectLookup(store);
         for (String key : range.keys().toList()) {
-            if (UndoList.exists(store, key)) {
+            if (lookup.find(key).isPresent()) {
                 return false;
             }
         }

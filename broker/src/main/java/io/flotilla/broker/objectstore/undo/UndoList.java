@@ -2,6 +2,7 @@ package io.flotilla.broker.objectstore.undo;
 
 import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -72,26 +73,16 @@ public record UndoList(List<DeletedRange> ranges) {
 
     /** The time of the last of the oldest ranges whose newest objects are missing, or 0. */
     public long lostUntilMs(ObjectStore store) throws ObjectStoreException {
+        ObjectLookup lookup = new ObjectLookup(store);
         long lostMs = 0;
         for (DeletedRange range : ranges) {
-            if (exists(store, range.keys().reduce((older, newer) -> newer).orElseThrow())) {
+            if (lookup.find(range.keys().reduce((older, newer) -> newer).orElseThrow())
+                    .isPresent()) {
                 break;
             }
             lostMs = range.deletedMs();
         }
         return lostMs;
-    }
-
-    static boolean exists(ObjectStore store, String key) throws ObjectStoreException {
-        try {
-            store.get(key, 0, 1);
-            return true;
-        } catch (ObjectStoreException e) {
-            if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
-                throw e;
-            }
-            return false;
-        }
     }
 
     public UndoList retain(Predicate<DeletedRange> kept) {

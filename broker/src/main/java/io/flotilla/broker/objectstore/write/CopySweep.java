@@ -4,12 +4,6 @@ import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.log.remote.ObjectName;
-import io.flotilla.log.remote.ObjectStore;
-import java.io.IOException;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,16 +15,17 @@ import java.util.concurrent.CompletableFuture;
  */
 final class CopySweep implements Job {
     private final Leadership leader;
-    private final UndoWindow undo;
+    private final DeletionGate gate;
     private final ReplicaView replica;
     private final PartitionCopy copy;
     private final ManifestBackup manifest;
     private final TierServices services;
     private long dueMs;
 
-    CopySweep(Leadership leader, UndoWindow undo, PartitionCopy copy, ManifestBackup manifest, TierServices services) {
+    CopySweep(
+            Leadership leader, DeletionGate gate, PartitionCopy copy, ManifestBackup manifest, TierServices services) {
         this.leader = leader;
-        this.undo = undo;
+        this.gate = gate;
         this.replica = leader.replica();
         this.copy = copy;
         this.manifest = manifest;
@@ -54,7 +49,8 @@ final class CopySweep implements Job {
         if (!copy.isLoaded()) {
             return (isTime || copy.hasGarbage) && copy.mode() != BackupMode.COPIED;
         }
-        return copy.isInStore() && (isTime || copy.hasGarbage || isUnwanted());
+        // Each sweep also proposes all that the store has refused before, so new garbage then waits for the interval.
+        return copy.isInStore() && (isTime || (copy.hasGarbage && !gate.hasLeftovers()) || isUnwanted());
     }
 
     /** When tiering takes over, the copy stays until the saved manifest reaches as far. */
@@ -80,42 +76,11 @@ final class CopySweep implements Job {
         }
         return copy.save(kept.generation(), kept.savedMs())
                 .thenCompose(nothing -> leader.confirm())
-                .thenCompose(nothing -> copy.call(this::list))
-                .thenCompose(this::sweep);
-    }
-
-    /** Objects up to {@code supersededTerm} may be the only copy of records that a forced recovery lost. */
-    private record Listing(List<String> keys, int supersededTerm) {}
-
-    private Listing list(ObjectStore store) throws IOException {
-        Generations generations = new Generations(store, leader.origin());
-        return new Listing(
-                generations.objectKeys(),
-                generations.superseded().orElse(SavedGeneration.NONE).lastUploadTerm());
-    }
-
-    private CompletableFuture<Void> sweep(Listing listed) {
-        Set<String> unnamed = new LinkedHashSet<>(listed.keys());
-        copy.saved().generation().objects().forEach(object -> unnamed.remove(object.copyKey()));
-        if (copy.draft != null) {
-            copy.draft.objects().forEach(object -> unnamed.remove(object.copyKey()));
-        }
-        List<String> garbage = unnamed.stream()
-                .filter(key -> mayDelete(key, listed.supersededTerm()))
-                .toList();
-        return undo.unneeded(garbage)
-                .thenCompose(keys -> services.store().delete(replica.loop(), keys))
+                .thenCompose(nothing -> copy.call(store -> new Generations(store, leader.origin()).objectKeys()))
+                .thenCompose(keys -> gate.delete(keys, DeletionGate.Source.LISTING))
                 .thenRun(() -> {
                     copy.hasGarbage = false;
                     dueMs = services.elapsedMs() + services.settings().sweepIntervalMs();
                 });
-    }
-
-    private boolean mayDelete(String key, int supersededTerm) {
-        return ObjectName.parse(key.substring(key.lastIndexOf('/') + 1))
-                .filter(name -> name.term() > supersededTerm && name.term() <= leader.term())
-                .filter(name ->
-                        !copy.replaced().spares(name, copy.saved().generation().objects()))
-                .isPresent();
     }
 }

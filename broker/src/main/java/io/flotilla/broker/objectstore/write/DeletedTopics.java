@@ -4,12 +4,10 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -20,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the objects of deleted topics, which have no leader left to do it. The cluster metadata lists such a topic until the metadata
- * leader has found its prefix empty twice, a sweep interval apart: an upload may have been under way at the deletion. Objects that a
- * restored topic has borrowed stay, and keep the topic listed. Runs on the metadata loop.
+ * leader has emptied its prefix twice, a sweep interval apart: an upload may have been under way at the deletion. Objects that a
+ * restored topic has borrowed or that the store refuses to delete stay, and keep the topic listed. Runs on the metadata loop.
  */
 public final class DeletedTopics {
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.DeletedTopics");
@@ -35,6 +33,14 @@ public final class DeletedTopics {
 
     /** When the second pass is due, for the topics that have had their first. */
     private final Map<UUID, Long> secondPassMs = new HashMap<>();
+
+    /** The passes in progress. */
+    private final Map<UUID, Pass> passes = new HashMap<>();
+
+    /** A pass has reached the key {@code after}, and has left no object so far if it {@code isClean}. */
+    private record Pass(String after, boolean isClean) {
+        static final Pass NEW = new Pass("", true);
+    }
 
     /**
      * @param listed the topics whose objects this broker must delete; empty unless it leads the metadata
@@ -66,6 +72,7 @@ public final class DeletedTopics {
     private CompletableFuture<Long> step() {
         Collection<UUID> topics = listed.get();
         secondPassMs.keySet().retainAll(topics);
+        passes.keySet().retainAll(topics);
         long now = services.elapsedMs();
         return topics.stream()
                 .filter(topic -> secondPassMs.getOrDefault(topic, now) <= now)
@@ -76,36 +83,30 @@ public final class DeletedTopics {
     }
 
     private CompletableFuture<?> deletePage(UUID topic) {
-        StoreCalls store = services.store();
-        return store.run(loop, objects -> nextPage(objects, topic))
-                .thenCompose(page -> page.keys().isEmpty()
-                        ? passed(topic, page.hasLoans())
-                        : store.delete(loop, page.keys()).thenAccept(count -> {}));
+        Pass pass = passes.getOrDefault(topic, Pass.NEW);
+        return services.store()
+                .list(loop, Origin.topicPrefix(clusterId, topic), pass.after())
+                .thenCompose(page -> {
+                    List<String> keys =
+                            page.objects().stream().map(ObjectStore.Listed::key).toList();
+                    return DeletionGate.deleteReleased(services, loop, topic, keys)
+                            .thenCompose(areGone -> {
+                                boolean isClean = pass.isClean() && areGone;
+                                if (!page.hasMore()) {
+                                    return passed(topic, isClean);
+                                }
+                                passes.put(topic, new Pass(page.lastKey(), isClean));
+                                return CompletableFuture.completedFuture(null);
+                            });
+                });
     }
 
-    private record Deletable(List<String> keys, boolean hasLoans) {}
-
-    private Deletable nextPage(ObjectStore store, UUID topic) throws IOException {
-        Set<String> lent = services.loans(store).lentKeys(topic);
-        String after = "";
-        while (true) {
-            ObjectStore.Page page = store.list(Origin.topicPrefix(clusterId, topic), after);
-            List<String> keys = page.objects().stream()
-                    .map(ObjectStore.Listed::key)
-                    .filter(key -> !lent.contains(key))
-                    .toList();
-            if (!keys.isEmpty() || !page.hasMore()) {
-                return new Deletable(keys, !lent.isEmpty());
-            }
-            after = page.lastKey();
-        }
-    }
-
-    private CompletableFuture<Void> passed(UUID topic, boolean hasLoans) {
+    private CompletableFuture<Void> passed(UUID topic, boolean isClean) {
+        passes.remove(topic);
         boolean isSecondPass = secondPassMs.containsKey(topic);
         // Also after the second pass: if the record does not commit, a third one follows.
         secondPassMs.put(topic, services.elapsedMs() + services.settings().sweepIntervalMs());
-        return isSecondPass && !hasLoans ? finish.apply(topic) : CompletableFuture.completedFuture(null);
+        return isSecondPass && isClean ? finish.apply(topic) : CompletableFuture.completedFuture(null);
     }
 
     private long delayAfter(@Nullable Throwable failure) {

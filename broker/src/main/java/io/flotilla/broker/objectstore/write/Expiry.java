@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.RemoteObject;
@@ -12,16 +13,19 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Deletes the objects that a partition no longer needs. The log start moves first, then the objects go or enter the undo list,
- * and only then does the manifest forget them, so the next leader finishes what this one leaves.
+ * and only then does the manifest forget them, so the next leader finishes what this one leaves. Objects that the store refuses to
+ * delete become orphans for the {@link Sweep}.
  */
 final class Expiry implements Job {
     private final Leadership leader;
     private final UndoWindow undo;
     private final ManifestBackup backup;
     private final ReplicaView replica;
+    private final DeletionGate gate;
     private final StoreCalls store;
 
-    Expiry(Leadership leader, UndoWindow undo, ManifestBackup backup, StoreCalls store) {
+    Expiry(Leadership leader, UndoWindow undo, ManifestBackup backup, DeletionGate gate, StoreCalls store) {
+        this.gate = gate;
         this.leader = leader;
         this.undo = undo;
         this.backup = backup;
@@ -71,7 +75,20 @@ final class Expiry implements Job {
                 .count();
         List<RemoteObject> page = firstPage(expired.subList(kept, expired.size()));
         long endOffset = expired.get(kept + page.size() - 1).endOffset();
-        return delete(page).thenCompose(count -> leader.commit(new ManifestChange.Deleted(endOffset)));
+        return deleteOrphans(expired.get(0).baseOffset(), endOffset)
+                .thenCompose(nothing -> delete(page))
+                .thenCompose(deleted -> leader.commit(new ManifestChange.Deleted(endOffset)));
+    }
+
+    /** Only the manifest's epochs tell the orphans from before a forced recovery from lost records, and it is about to drop them. */
+    private CompletableFuture<?> deleteOrphans(long fromOffset, long toOffset) {
+        if (!gate.predatesRecovery(leader.log().manifest().epochAt(fromOffset))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return store.run(replica.loop(), objects -> new ObjectLookup(objects)
+                        .startingBelow(leader.origin().prefix(), toOffset))
+                .thenCompose(listed -> gate.delete(
+                        listed.stream().map(ObjectStore.Listed::key).toList(), DeletionGate.Source.LISTING));
     }
 
     /**
@@ -88,12 +105,7 @@ final class Expiry implements Job {
         return objects.subList(0, Math.min(objects.size(), ObjectStore.MAX_KEYS));
     }
 
-    /** A restored partition only borrows the objects of its origin. */
-    private CompletableFuture<Integer> delete(List<RemoteObject> objects) {
-        return undo.unneeded(objects.stream()
-                        .filter(object -> object.origin().equals(leader.origin()))
-                        .map(RemoteObject::key)
-                        .toList())
-                .thenCompose(keys -> store.delete(replica.loop(), keys));
+    private CompletableFuture<Boolean> delete(List<RemoteObject> objects) {
+        return gate.delete(objects.stream().map(RemoteObject::key).toList(), DeletionGate.Source.MANIFEST);
     }
 }

@@ -4,14 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.RemoteObject;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -158,20 +157,11 @@ final class PartitionAudit implements Job {
     /** An object of the wrong size counts as missing. Blocks. */
     private List<RemoteObject> unlisted(ObjectStore objects, List<RemoteObject> expected) throws ObjectStoreException {
         List<RemoteObject> missing = new ArrayList<>();
-        Set<ObjectStore.Listed> listed = Set.of();
-        String listedFolder = "";
-        ObjectStore.Page page = new ObjectStore.Page(List.of(), false);
+        ObjectLookup lookup = new ObjectLookup(objects);
         for (RemoteObject object : expected) {
-            String key = subject.key(object);
-            String folder = key.substring(0, key.lastIndexOf('/') + 1);
-            if (!folder.equals(listedFolder)
-                    || (page.hasMore() && page.lastKey().compareTo(key) < 0)) {
-                // Without its last character, a key sorts just before itself.
-                page = objects.list(folder, key.substring(0, key.length() - 1));
-                listed = new HashSet<>(page.objects());
-                listedFolder = folder;
-            }
-            if (!listed.contains(new ObjectStore.Listed(key, object.size()))) {
+            if (lookup.find(subject.key(object))
+                    .filter(listed -> listed.size() == object.size())
+                    .isEmpty()) {
                 missing.add(object);
             }
         }

@@ -9,6 +9,7 @@ import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
@@ -86,6 +87,11 @@ final class PartitionCopy {
 
     boolean isLoaded() {
         return loaded;
+    }
+
+    /** Whether the saved generation or the draft names an object, or the leader cannot tell yet. */
+    boolean mayNeed(ObjectName name) {
+        return !loaded || saved.generation().names(name) || (draft != null && draft.names(name));
     }
 
     /** Whether any leader has begun a copy. */

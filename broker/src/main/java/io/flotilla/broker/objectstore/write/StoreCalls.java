@@ -7,7 +7,6 @@ import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -61,7 +60,7 @@ public final class StoreCalls {
                 health.succeeded();
                 loop.execute(() -> result.complete(value));
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                if (e instanceof ObjectStoreException) {
+                if (e instanceof ObjectStoreException failure && failure.kind() != ObjectStoreException.Kind.ARCHIVED) {
                     health.failed(String.valueOf(e.getMessage()));
                     metrics.errors.increment();
                 }
@@ -74,19 +73,5 @@ public final class StoreCalls {
     /** Lists one page of objects. */
     public CompletableFuture<ObjectStore.Page> list(EventLoop loop, String prefix, String after) {
         return run(loop, objects -> objects.list(prefix, after));
-    }
-
-    /** Deletes objects, and returns their number. */
-    public CompletableFuture<Integer> delete(EventLoop loop, List<String> keys) {
-        if (keys.isEmpty()) {
-            return CompletableFuture.completedFuture(0);
-        }
-        return run(loop, objects -> {
-            for (int from = 0; from < keys.size(); from += ObjectStore.MAX_KEYS) {
-                objects.delete(keys.subList(from, Math.min(keys.size(), from + ObjectStore.MAX_KEYS)));
-            }
-            metrics.deletedObjects.add(keys.size());
-            return keys.size();
-        });
     }
 }

@@ -5,12 +5,9 @@ import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.ObjectStore.Listed;
-import io.flotilla.log.remote.Origin;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +24,7 @@ final class SupersededHistories implements Job {
     private final Leadership leader;
     private final ReplicaView replica;
     private final Takeover takeover;
-    private final UndoWindow undo;
+    private final DeletionGate gate;
     private final PartitionCopy copy;
     private final TierServices services;
 
@@ -35,13 +32,14 @@ final class SupersededHistories implements Job {
     private NavigableMap<Long, Listed> histories = new TreeMap<>();
 
     private long nextListingMs = Long.MIN_VALUE;
+    private long nextDeletionMs = Long.MIN_VALUE;
 
     SupersededHistories(
-            Leadership leader, Takeover takeover, UndoWindow undo, PartitionCopy copy, TierServices services) {
+            Leadership leader, Takeover takeover, DeletionGate gate, PartitionCopy copy, TierServices services) {
         this.leader = leader;
         this.replica = leader.replica();
         this.takeover = takeover;
-        this.undo = undo;
+        this.gate = gate;
         this.copy = copy;
         this.services = services;
     }
@@ -51,7 +49,13 @@ final class SupersededHistories implements Job {
         return replica.isCleanupPaused() ? Long.MIN_VALUE : nowMs - keepMs(replica) - GRACE_MS;
     }
 
-    private static long keepMs(ReplicaView replica) {
+    /** The hold of a history that was superseded at a time. */
+    static Hold hold(long timeMs, long keepMs) {
+        return new Hold(
+                Hold.Reason.SUPERSEDED_HISTORY, keepMs == FOREVER ? Hold.INDEFINITE : timeMs + keepMs + GRACE_MS);
+    }
+
+    static long keepMs(ReplicaView replica) {
         long retentionMs = replica.config().retentionMs();
         long atLeastMs = Math.max(MIN_KEEP_MS, replica.config().tiering().deleteDelayMs());
         return replica.config().delete() && retentionMs >= 0
@@ -91,6 +95,7 @@ final class SupersededHistories implements Job {
 
     private boolean hasExpired() {
         return !histories.isEmpty()
+                && services.elapsedMs() >= nextDeletionMs
                 && histories.firstKey()
                         <= expiredUpToMs(replica, services.environment().clock().millis());
     }
@@ -98,9 +103,7 @@ final class SupersededHistories implements Job {
     @Override
     public CompletableFuture<?> run() {
         if (services.elapsedMs() < nextListingMs) {
-            return copy.isLoaded()
-                    ? delete(histories.firstKey()).thenRun(() -> nextListingMs = Long.MIN_VALUE)
-                    : copy.load();
+            return copy.isLoaded() ? delete(histories.firstKey()).thenAccept(this::deleted) : copy.load();
         }
         return copy.call(store -> SupersededHistory.list(store, leader.origin()))
                 .thenAccept(found -> {
@@ -112,26 +115,21 @@ final class SupersededHistories implements Job {
                 });
     }
 
-    /** Sweeps would miss the objects, because they spare those of later terms and from before a recovery. */
-    private CompletableFuture<?> delete(long timeMs) {
-        Origin origin = leader.origin();
-        return copy.call(store -> SupersededHistory.read(store, origin, timeMs))
-                .thenCompose(history -> leader.confirm().thenCompose(confirmed -> undo.unneeded(unshared(history))))
-                .thenCompose(keys -> services.store().delete(replica.loop(), keys))
-                .thenCompose(count -> copy.call(store -> {
-                    SupersededHistory.delete(store, origin, timeMs);
-                    return count;
-                }));
+    /** Sweeps may spare the objects as another history's, so the history stays until they are gone. */
+    private CompletableFuture<Boolean> delete(long timeMs) {
+        return copy.call(store -> SupersededHistory.read(store, leader.origin(), timeMs))
+                .thenCompose(history -> leader.confirm()
+                        .thenCompose(confirmed ->
+                                gate.delete(history.keys().toList(), DeletionGate.Source.SUPERSEDED_HISTORY)))
+                .thenCompose(deleted -> deleted
+                        ? copy.call(store -> SupersededHistory.delete(store, leader.origin(), timeMs))
+                        : CompletableFuture.completedFuture(false));
     }
 
-    private List<String> unshared(SupersededHistory history) {
-        Set<String> live = new HashSet<>();
-        leader.log().manifest().objects().forEach(object -> live.add(object.key()));
-        copy.saved().generation().objects().forEach(object -> live.add(object.copyKey()));
-        Origin origin = leader.origin();
-        return history.keys()
-                .filter(key -> key.startsWith(origin.prefix()) || key.startsWith(origin.copyPrefix()))
-                .filter(key -> !live.contains(key))
-                .toList();
+    private void deleted(boolean isGone) {
+        nextListingMs = Long.MIN_VALUE;
+        if (!isGone) {
+            nextDeletionMs = services.elapsedMs() + services.settings().sweepIntervalMs();
+        }
     }
 }

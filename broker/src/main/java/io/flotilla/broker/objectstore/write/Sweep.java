@@ -1,9 +1,7 @@
 package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.raft.core.RecoveryTerms;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 final class Sweep implements Job {
     private final Leadership leader;
     private final UndoWindow undo;
-    private final ReplacedObjects replaced;
+    private final DeletionGate gate;
     private final TierServices services;
     private final String prefix;
     private long dueMs;
@@ -25,8 +23,8 @@ final class Sweep implements Job {
     /** The last key of the pass in progress, or empty. */
     private String after = "";
 
-    Sweep(Leadership leader, UndoWindow undo, ReplacedObjects replaced, TierServices services) {
-        this.replaced = replaced;
+    Sweep(Leadership leader, UndoWindow undo, DeletionGate gate, TierServices services) {
+        this.gate = gate;
         this.leader = leader;
         this.undo = undo;
         this.services = services;
@@ -51,28 +49,19 @@ final class Sweep implements Job {
 
     @Override
     public CompletableFuture<?> run() {
-        StoreCalls store = services.store();
-        return store.list(leader.replica().loop(), prefix, after).thenCompose(page -> undo.unneeded(orphans(page))
-                .thenCompose(keys -> store.delete(leader.replica().loop(), keys))
+        return services.store().list(leader.replica().loop(), prefix, after).thenCompose(page -> gate.delete(
+                        candidates(page), DeletionGate.Source.LISTING)
                 .thenRun(() -> passed(page)));
     }
 
-    private List<String> orphans(ObjectStore.Page page) {
-        leader.requireCurrent();
-        Manifest manifest = leader.log().manifest();
+    /** The gate would read the undo list for each page of the objects on it. */
+    private List<String> candidates(ObjectStore.Page page) {
         return page.objects().stream()
                 .map(ObjectStore.Listed::key)
-                .filter(key -> ObjectName.parse(key.substring(prefix.length()))
-                        .filter(name -> isOfThisHistory(name) && !manifest.names(name))
+                .filter(key -> ObjectName.ofKey(key)
                         .filter(name -> !undo.isKnownToKeep(leader.origin(), name))
-                        .filter(name -> !replaced.spares(name, manifest.objects()))
                         .isPresent())
                 .toList();
-    }
-
-    /** Before format version 8, no list named the objects that a forced recovery lost. They may be the only copy of their records. */
-    private boolean isOfThisHistory(ObjectName name) {
-        return name.term() <= leader.term() && !RecoveryTerms.isRecoveryBetween(name.term(), leader.term());
     }
 
     private void passed(ObjectStore.Page page) {

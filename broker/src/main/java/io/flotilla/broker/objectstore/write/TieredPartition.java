@@ -66,6 +66,7 @@ final class TieredPartition {
     private final Uploads uploads;
     private final ManifestBackup manifestBackup;
     private final PartitionCopy copy;
+    private final DeletionGate gate;
     private final Takeover takeover;
     private final SupersededHistories superseded;
     private final TieredRepair repair;
@@ -103,12 +104,13 @@ final class TieredPartition {
             long outageMs) {
         this.leader = leader;
         this.services = services;
-        this.undo = new UndoWindow(leader, services, this::sweepCopies);
+        this.undo = new UndoWindow(leader, services, this::sweepCopies, this::gate);
         this.uploads = new Uploads(leader, services);
         this.manifestBackup = new ManifestBackup(leader, undo, stable, services);
         this.copy = new PartitionCopy(leader, undo, services, formatVersion);
+        this.gate = new DeletionGate(leader, undo, manifestBackup.replaced(), copy, services);
         this.takeover = new Takeover(leader, copy, services, this::usesStore);
-        this.superseded = new SupersededHistories(leader, takeover, undo, copy, services);
+        this.superseded = new SupersededHistories(leader, takeover, gate, copy, services);
         this.repair = new TieredRepair(leader, uploads, manifestBackup, services);
         this.tieredAudit = new PartitionAudit(leader, repair, services);
         this.audits = List.of(tieredAudit, new PartitionAudit(leader, new AuditedCopy(leader, copy), services));
@@ -120,10 +122,10 @@ final class TieredPartition {
         add(uploads);
         add(new LocalRetention(leader, tieredAudit, repair, services));
         add(manifestBackup);
-        add(new Expiry(leader, undo, manifestBackup, services.store()));
-        add(new Sweep(leader, undo, manifestBackup.replaced(), services));
+        add(new Expiry(leader, undo, manifestBackup, gate, services.store()));
+        add(new Sweep(leader, undo, gate, services));
         add(new CopyUploads(leader, copy, stable, services, copySlots));
-        add(new CopySweep(leader, undo, copy, manifestBackup, services));
+        add(new CopySweep(leader, gate, copy, manifestBackup, services));
         add(undo);
         add(superseded);
         MergedTiers tiers = new MergedTiers(leader, repair, manifestBackup.replaced());
@@ -139,6 +141,10 @@ final class TieredPartition {
     /** The replica's settings may be newer than {@link #dormant}. */
     private boolean usesStore() {
         return !dormant || leader.replica().mayHaveObjects() || copy.mode().isSaved();
+    }
+
+    private DeletionGate gate() {
+        return gate;
     }
 
     private void sweepCopies() {

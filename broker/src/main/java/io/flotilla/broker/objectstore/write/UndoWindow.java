@@ -7,7 +7,6 @@ import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.generation.SavedGeneration;
-import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.broker.objectstore.undo.DeletedRange;
 import io.flotilla.broker.objectstore.undo.DeletedRange.Cause;
 import io.flotilla.broker.objectstore.undo.UndoList;
@@ -21,16 +20,18 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a partition's {@link UndoList}. The other jobs add records to it before they drop them from the backup, and spare the objects
+ * Keeps a partition's {@link UndoList}. The other jobs add records to it before they drop them from the backup, and the
+ * {@link DeletionGate} spares the objects
  * that it names. As a job, it removes the ranges whose delay has ended.
  *
  * <p>Each change and each sweep reads the list from the store, because a save that failed may have taken effect.
@@ -42,6 +43,7 @@ final class UndoWindow implements Job {
     private final Leadership leader;
     private final TierServices services;
     private final Runnable sweepCopies;
+    private final Supplier<DeletionGate> gate;
 
     /** As last read or saved; null before that. */
     private @Nullable UndoList list;
@@ -56,7 +58,8 @@ final class UndoWindow implements Job {
     private long notedOffset = -1;
 
     /** @param sweepCopies makes the {@link CopySweep} due */
-    UndoWindow(Leadership leader, TierServices services, Runnable sweepCopies) {
+    UndoWindow(Leadership leader, TierServices services, Runnable sweepCopies, Supplier<DeletionGate> gate) {
+        this.gate = gate;
         this.leader = leader;
         this.services = services;
         this.sweepCopies = sweepCopies;
@@ -118,19 +121,22 @@ final class UndoWindow implements Job {
         return list != null && list.names(origin, name);
     }
 
-    /** Returns the keys that no undo list, borrower or superseded history needs. */
-    CompletableFuture<List<String>> unneeded(List<String> keys) {
-        return keys.isEmpty() ? completedFuture(keys) : read().thenCompose(found -> unneeded(keys, found));
+    /** The ranges of a list whose delay has not ended. */
+    Map<DeletedRange, Hold> holds(UndoList found) {
+        Map<DeletedRange, Hold> holds = new IdentityHashMap<>();
+        found.ranges().stream()
+                .filter(range -> !isOver(range))
+                .forEach(range -> holds.put(range, holdFrom(range.deletedMs())));
+        return holds;
     }
 
-    private CompletableFuture<List<String>> unneeded(List<String> keys, UndoList kept) {
-        long expiredMs = SupersededHistories.expiredUpToMs(leader.replica(), nowMs());
-        return call(store -> {
-            Set<String> needed = services.loans(store).lentKeys(leader.origin());
-            needed.addAll(SupersededHistory.keysAfter(store, leader.origin(), expiredMs));
-            kept.keys().forEach(needed::add);
-            return keys.stream().filter(key -> !needed.contains(key)).toList();
-        });
+    /** The hold on records that were deleted at a time. */
+    Hold holdFrom(long deletedMs) {
+        long delayMs = settings().deleteDelayMs();
+        return leader.replica().isCleanupPaused()
+                ? Hold.indefinite(Hold.Reason.UNDO_WINDOW)
+                : new Hold(Hold.Reason.UNDO_WINDOW, deletedMs + Math.min(delayMs / 10, MAX_GRACE_MS))
+                        .extendedBy(delayMs);
     }
 
     List<Undoable> undoable() {
@@ -160,9 +166,7 @@ final class UndoWindow implements Job {
     }
 
     private boolean isOver(DeletedRange range) {
-        long delayMs = settings().deleteDelayMs();
-        return nowMs() - range.deletedMs() - Math.min(delayMs / 10, MAX_GRACE_MS) >= delayMs
-                && !leader.replica().isCleanupPaused();
+        return nowMs() >= holdFrom(range.deletedMs()).untilMs();
     }
 
     @Override
@@ -176,27 +180,16 @@ final class UndoWindow implements Job {
                 });
             }
             UndoList over = found.retain(range -> range.tiered() && isOver(range));
-            Manifest manifest = leader.log().manifest();
-            return call(store -> unlistedKeys(over, manifest))
-                    .thenCompose(keys -> unneeded(keys, rest))
-                    .thenCompose(
-                            keys -> services.store().delete(leader.replica().loop(), keys))
-                    .thenCompose(count -> save(rest))
+            // The sweep would find these only by listing the whole partition. Formatting many keys is too slow for the
+            // loop.
+            return call(store -> over.keys().distinct().toList())
+                    .thenCompose(keys -> gate.get().delete(keys, DeletionGate.Source.UNDO_LIST))
+                    .thenCompose(deleted -> save(rest))
                     .thenRun(sweepCopies);
         });
     }
 
-    /** The {@link Sweep} would find these only by listing the whole partition, and spares those from before a forced recovery. Slow. */
-    private List<String> unlistedKeys(UndoList tiered, Manifest manifest) {
-        return tiered.objects()
-                .filter(object -> object.origin().equals(leader.origin()) && object.term() <= leader.term())
-                .filter(object -> !manifest.find(object.baseOffset()).equals(Optional.of(object)))
-                .map(RemoteObject::key)
-                .distinct()
-                .toList();
-    }
-
-    private CompletableFuture<UndoList> read() {
+    CompletableFuture<UndoList> read() {
         return call(store -> UndoList.read(store, leader.origin())).thenApply(found -> list = found);
     }
 
