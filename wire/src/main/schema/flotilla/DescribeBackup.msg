@@ -28,6 +28,7 @@ response
     problem        string? = null
     lost           bool tag 0      # the problem is that the store has lost objects
     stableOffset   int64 = -1 tag 1  # the store has the marker of every transaction that begins below it; -1 if unknown
+    leaderId       int32 = -1 tag 2  # this broker; -1 from releases that lack VerifyBackup's onlyErasure
   alerts           []Alert tag 0
     kind           string          # a finding of the health check, such as BACKUP_LOST
     partition      string          # such as orders-0; empty if it concerns no partition

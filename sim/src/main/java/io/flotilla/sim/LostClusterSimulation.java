@@ -16,6 +16,7 @@ import io.flotilla.sim.RestorePlan.Store;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.ledger.Ledger;
 import io.flotilla.sim.ledger.Loss;
+import io.flotilla.sim.oracles.ErasureOracle;
 import io.flotilla.sim.oracles.Oracle;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs the {@link Ledger} through the loss of all disks, and a restore of the empty cluster from the object store. */
@@ -132,6 +134,27 @@ public final class LostClusterSimulation {
         startClients();
         operator.pass(1_000);
         ledger.check(target, new Loss(saved, restored, false));
+        trimAndAwaitErasure();
+    }
+
+    /** Trims the restored partitions anywhere: in the objects that they borrow, or in their own. */
+    private void trimAndAwaitErasure() {
+        ledger.stop();
+        for (SimBroker broker : cluster.all()) {
+            for (Replica replica : broker.broker().replicas().all()) {
+                if (replica.isLeading()
+                        && Ledger.PARTITIONS.stream().map(Partition::toString).anyMatch(replica.name()::equals)) {
+                    long offset = random.nextLong(replica.highWatermark() + 1);
+                    replica.loop()
+                            .execute(() -> replica.retention().deleteBelow(offset, Long.MAX_VALUE / 2, result -> {}));
+                }
+            }
+        }
+        operator.pass(500);
+        store.bucket().unlock();
+        ErasureOracle erasure = new ErasureOracle(store);
+        ledger.awaitNone(
+                () -> Stream.ofNullable(erasure.unfinished(cluster.all())).toList());
     }
 
     private void startClients() {

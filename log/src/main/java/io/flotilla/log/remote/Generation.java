@@ -64,6 +64,11 @@ public record Generation(
         return !rest.isEmpty() && rest.get(0).name().equals(name);
     }
 
+    /** Whether its first object is a rewrite without the records below the log start. */
+    public boolean isErased() {
+        return !objects.isEmpty() && objects.get(0).name().isErasedBelow(startOffset);
+    }
+
     /** With gaps in place of the other objects. */
     public Generation retain(Predicate<RemoteObject> kept) {
         return withObjects(objects.stream().filter(kept).toList());

@@ -25,7 +25,25 @@ public record ObjectName(long baseOffset, long endOffset, int term, long nonce) 
         return MERGED_MARK << (Long.SIZE - MARK_BITS) | random >>> MARK_BITS;
     }
 
-    /** Whether a merge wrote the object. One upload in 65,536 has the mark by chance. */
+    /**
+     * The nonce of an object that was rewritten without the records below an offset: a merge's mark, 16 bits of {@code attempt}, and
+     * the offset's low 32 bits.
+     */
+    public static long erasedNonce(int attempt, long offset) {
+        return MERGED_MARK << (Long.SIZE - MARK_BITS) | (attempt & 0xffffL) << Integer.SIZE | (offset & 0xffffffffL);
+    }
+
+    /** Whether a rewrite has removed the records below exactly this offset. */
+    public boolean isErasedBelow(long offset) {
+        return isMerged() && baseOffset < offset && offset < endOffset && (int) nonce == (int) offset;
+    }
+
+    /** Whether the object may hold records below an offset. */
+    public boolean hasRecordsBelow(long offset) {
+        return baseOffset < offset && !isErasedBelow(offset);
+    }
+
+    /** Whether a merge or a rewrite wrote the object. One upload in 65,536 has the mark by chance. */
     public boolean isMerged() {
         return nonce >>> (Long.SIZE - MARK_BITS) == MERGED_MARK;
     }

@@ -34,6 +34,11 @@ public final class ObjectStoreException extends IOException {
         return kind;
     }
 
+    /** Whether only the requested object is unreadable, and the store itself works. */
+    public boolean concernsOneObject() {
+        return kind == Kind.NOT_FOUND || kind == Kind.ARCHIVED;
+    }
+
     /** Whether the same call may succeed soon. */
     public boolean isRetriable() {
         return kind == Kind.UNAVAILABLE;

@@ -36,6 +36,7 @@ public final class TierOracle {
     private final SimObjectStore store;
     private final BackupOracle backups;
     private final UndoOracle undo;
+    private final ErasureOracle erasure;
     private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
 
     private long merges;
@@ -65,6 +66,7 @@ public final class TierOracle {
         store.beforeDelete(this::checkDeletion);
         store.afterPut(this::notePut);
         this.undo = new UndoOracle(world, store);
+        this.erasure = new ErasureOracle(store);
     }
 
     /** A broker has done something. */
@@ -209,6 +211,6 @@ public final class TierOracle {
         Map<String, List<ObjectName>> merged = lateMerges == null ? new HashMap<>() : lateMerges;
         lateMerges = merged;
         orphans.removeIf(key -> world.excuse(Excuse.MERGE_SOURCE, isReplacedBy(merged, key)));
-        return orphans.isEmpty() ? null : "no manifest names " + orphans;
+        return orphans.isEmpty() ? erasure.unfinished(brokers) : "no manifest names " + orphans;
     }
 }

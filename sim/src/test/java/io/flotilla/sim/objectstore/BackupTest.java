@@ -165,7 +165,7 @@ class BackupTest {
         BackupCluster backup = filled(Variant.RIGHT);
         backup.tier.set(Map.of("cleanup.policy", "delete"));
         List<String> before = backup.objectKeys();
-        long start = backup.saved().objects().get(1).baseOffset() + 1;
+        long start = backup.saved().objects().get(1).baseOffset();
         Replica leader = backup.tier.replica(backup.tier.leader());
         leader.loop().execute(() -> leader.retention().deleteBelow(start, Long.MAX_VALUE / 2, result -> {}));
         backup.cluster.run(1_000);

@@ -103,12 +103,13 @@ class LostObjectsTest {
     @Test
     void anotherLeaderRebuildsTheSameBytesAlsoAfterATrim() {
         TierCluster tier = saved("remote.storage.enable");
-        trim(tier, 1);
+        trim(tier, tier.log().manifest().objects().get(0).endOffset());
         elect(tier);
+        tier.await(() -> records(tier).size() == tier.log().manifest().objects().size());
         Map<String, ByteBuffer> before = records(tier);
         tier.store.expire(key -> true);
         tier.cluster.run(2_000);
-        assertThat(records(tier)).isEqualTo(before);
+        assertThat(records(tier)).isNotEmpty().isEqualTo(before);
     }
 
     @Test

@@ -149,6 +149,27 @@ class RescueTest {
         assertRescuedForGood();
     }
 
+    /** Each transaction has three records and a marker, and the third is aborted. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3, 9, 10})
+    void aCopyThatWasRewrittenWithinATransactionKeepsEachOutcome(long start) {
+        backup.tier.set(Map.of("cleanup.policy", "delete", "segment.ms", "3600000"));
+        backup.tier.allowDeletion();
+        setDefault("remote.storage.delete.delay.ms", 0);
+        backup.store.fail(1);
+        backup.tier.write(4);
+        backup.store.heal();
+        backup.tier.await(() -> backup.saved().endOffset() == backup.tier.log().logEndOffset());
+        List<String> live = backup.records().stream()
+                .filter(record -> Long.parseLong(record.substring(0, record.indexOf(' '))) >= start)
+                .toList();
+        trim(start);
+        backup.tier.await(() -> backup.saved().isErased());
+
+        assertThat(rescue().partitions().get(0).problems()).isEmpty();
+        assertThat(BackupCluster.records(rescued(), cluster::runUntil)).isEqualTo(live);
+    }
+
     @Test
     void aBackupThatNoLeaderEndedIsReportedUntilTheTopicDecides() {
         writeUnderTheDefault();

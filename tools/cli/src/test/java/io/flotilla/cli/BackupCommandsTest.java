@@ -81,6 +81,34 @@ class BackupCommandsTest extends CommandFixture {
         assertThat(output("topic restore state --as rescued --with-deleted")).contains("as rescued");
     }
 
+    @Test
+    void verifyTellsUntilWhenTrimmedRecordsStay() throws Exception {
+        String store = Files.createDirectory(dir.resolve("store")).toUri().toString();
+        cluster = new ConsoleFixture(
+                dir,
+                false,
+                Map.of(
+                        "remote.log.storage.system.enable", "true",
+                        "remote.storage.url", store,
+                        "remote.storage.upload.interval.ms", "50",
+                        "remote.storage.backup.interval.ms", "50"));
+        output("topic create orders -p 1 -c backup.enable=true");
+        produce("orders");
+        awaitCaughtUp();
+        assertThat(output("backup verify").lines()).hasSize(1);
+
+        output("topic trim orders --partition 0 --before-offset 1 --yes");
+        assertThat(output("backup verify"))
+                .startsWith("The backup is intact")
+                .containsPattern(
+                        "orders-0: deleted records below offset 1 stay in 1 object until 2.*can still be undone");
+        assertThat(output("backup verify --json")).contains("undo_window").containsPattern("\"complete\": ?false");
+
+        output("cluster config set remote.storage.delete.delay.ms=0");
+        Await.until(
+                "the erasure is complete", () -> output("backup verify").contains("No object holds a record below"));
+    }
+
     private void verifyNamesEachBrokenObject(Path store) throws IOException {
         List<Path> objects;
         try (Stream<Path> files = Files.walk(store)) {

@@ -126,7 +126,7 @@ class TeamBackupsTest {
         var summary = alice.call(new DescribeSavedTopicRequest(clusterId, IDS.get("billing.gone")));
         assertThat(summary.errorCode()).isEqualTo(TOPIC_AUTHORIZATION_FAILED.code());
         assertThat(summary.errorMessage()).doesNotContain("billing");
-        assertThat(alice.call(new VerifyBackupRequest(IDS.get("billing.orders"), 0, 0))
+        assertThat(alice.call(new VerifyBackupRequest(IDS.get("billing.orders"), 0, 0, false))
                         .errorCode())
                 .isEqualTo(TOPIC_AUTHORIZATION_FAILED.code());
     }

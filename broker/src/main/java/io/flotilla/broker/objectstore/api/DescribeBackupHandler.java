@@ -152,6 +152,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                 status.storedBytes(),
                 visible.all() || status.problem() == null ? status.problem() : "the backup has a problem: " + ASK,
                 status.lost(),
-                status.stableOffset());
+                status.stableOffset(),
+                status.leaderId());
     }
 }

@@ -2,14 +2,19 @@ package io.flotilla.broker.objectstore.api;
 
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.cluster.StateBackups;
 import io.flotilla.broker.objectstore.generation.BackupCheck;
 import io.flotilla.broker.objectstore.restore.StoreJob;
 import io.flotilla.broker.objectstore.restore.StoreJobs;
+import io.flotilla.broker.objectstore.write.ErasureCheck;
+import io.flotilla.broker.objectstore.write.Hold;
+import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -27,22 +32,28 @@ import io.flotilla.wire.message.VerifyBackupResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** VerifyBackup (32077): reads and checks the next part of this cluster's backup. */
 public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, VerifyBackupResponse> {
     private final StoreJobs jobs;
     private final MetadataCache metadata;
     private final Function<MetadataImage, ConfigLayers> layers;
+    private final Supplier<@Nullable TieredPartitions> partitions;
     private final Environment environment;
 
     public VerifyBackupHandler(
             StoreJobs jobs,
             MetadataCache metadata,
             Function<MetadataImage, ConfigLayers> layers,
+            Supplier<@Nullable TieredPartitions> partitions,
             Environment environment) {
+        this.partitions = partitions;
         this.jobs = jobs;
         this.metadata = metadata;
         this.layers = layers;
@@ -77,12 +88,41 @@ public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, V
         return jobs.answer(
                 context.principal(),
                 request,
-                job -> verify(job, request),
+                job -> request.onlyErasure() ? checkErasure(request) : verify(job, request),
                 (code, message, progress) -> VerifyBackupResponse.builder()
                         .errorCode(code)
                         .errorMessage(message)
                         .progress(progress)
                         .build());
+    }
+
+    /** Runs on the metadata loop. */
+    private CompletableFuture<VerifyBackupResponse> checkErasure(VerifyBackupRequest request) {
+        return Optional.ofNullable(partitions.get())
+                .flatMap(led -> led.checkErasure(new PartitionId(request.topicId(), request.partition())))
+                .orElseThrow(() ->
+                        new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This broker does not save the partition"))
+                .handle((result, failure) -> failure == null
+                        ? VerifyBackupResponse.builder()
+                                .logStartOffset(result.logStartOffset())
+                                .remnants(result.remnants().stream()
+                                        .map(VerifyBackupHandler::toWire)
+                                        .toList())
+                                .build()
+                        : VerifyBackupResponse.builder()
+                                .errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code())
+                                .errorMessage(Futures.cause(failure).getMessage())
+                                .build());
+    }
+
+    private static VerifyBackupResponse.Remnant toWire(ErasureCheck.Remnant remnant) {
+        Hold hold = remnant.hold();
+        return new VerifyBackupResponse.Remnant(
+                hold.reason().name(),
+                hold.reason().description(),
+                remnant.objects(),
+                remnant.key(),
+                hold.untilMs() == Hold.INDEFINITE ? -1 : hold.untilMs());
     }
 
     private CompletableFuture<VerifyBackupResponse> verify(StoreJob store, VerifyBackupRequest request) {

@@ -61,8 +61,9 @@ public final class BackupMonitor {
         services.losses()
                 .describe(services.elapsedMs())
                 .ifPresent(losses -> alerts.add(new BackupAlert(BackupAlert.Kind.STORE_LOST_OBJECTS, "", losses)));
-        services.folders()
-                .leftovers()
+        services.refusals()
+                .describe(services.elapsedMs())
+                .or(services.folders()::leftovers)
                 .ifPresent(why -> alerts.add(new BackupAlert(BackupAlert.Kind.STORE_REFUSES_DELETIONS, "", why)));
         return alerts;
     }

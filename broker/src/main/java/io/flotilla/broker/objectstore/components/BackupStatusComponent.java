@@ -81,6 +81,7 @@ public final class BackupStatusComponent implements Component {
                         new StoreJobs(store, parts.environment().scheduler()),
                         parts.metadata(),
                         parts::layers,
+                        tier::partitions,
                         parts.environment()));
     }
 

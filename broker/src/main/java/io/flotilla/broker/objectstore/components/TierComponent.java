@@ -11,6 +11,7 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.write.DeletedTopics;
+import io.flotilla.broker.objectstore.write.RefusedDeletions;
 import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.broker.objectstore.write.StoreLosses;
 import io.flotilla.broker.objectstore.write.TierMetrics;
@@ -110,6 +111,7 @@ public final class TierComponent implements Component {
                 settings,
                 metrics,
                 new StoreLosses(),
+                new RefusedDeletions(),
                 new LogThrottle(environment.clock()),
                 environment.clock().millis());
     }

@@ -45,7 +45,7 @@ public record BackupCheck(long nextOffset, long endOffset, long bytes, List<Stri
         List<Loss> losses = new ArrayList<>();
         long next = Math.max(offset, point.startOffset());
         long bytes = 0;
-        ObjectScan scan = point.scan(store, next, threads);
+        ObjectScan scan = point.scan(store, next, threads).skippingArchived();
         Piece piece = scan.next(WINDOW);
         while (piece != null) {
             if (piece instanceof Piece.Batches batches) {

@@ -20,4 +20,5 @@ public record BackupStatus(
         long lagMs,
         long storedBytes,
         @Nullable String problem,
-        boolean lost) {}
+        boolean lost,
+        int leaderId) {}

@@ -9,7 +9,6 @@ import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.objectstore.generation.SupersededHistory;
-import io.flotilla.broker.objectstore.undo.DeletedRange;
 import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.objectstore.write.Hold.Reason;
 import io.flotilla.log.remote.Manifest;
@@ -86,8 +85,7 @@ public final class DeletionGate {
                 .thenCompose(holds -> remove(services, leader.replica().loop(), without(unlisted, holds.keySet())))
                 .thenApply(deleted -> {
                     if (!deleted) {
-                        refusedUntilMs =
-                                services.elapsedMs() + 2 * services.settings().sweepIntervalMs();
+                        refusedUntilMs = retriedByMs(services);
                     }
                     return deleted;
                 });
@@ -105,6 +103,13 @@ public final class DeletionGate {
             stored.forEach((key, hold) -> holds.merge(key, hold, Hold::max));
             return holds;
         });
+    }
+
+    /** Whether the manifest or the copy lists one of the partition's own objects. */
+    boolean isInUse(String key) {
+        return leaderHold(key, Source.LISTING, firstManifest())
+                .filter(hold -> hold.reason() == Reason.IN_USE)
+                .isPresent();
     }
 
     /** The holds that the leader knows without a request. */
@@ -188,13 +193,13 @@ public final class DeletionGate {
             return completedFuture(Map.of());
         }
         return undo.read().thenCompose(list -> {
-            Map<DeletedRange, Hold> ranges = undo.holds(list);
+            List<UndoWindow.HeldRange> ranges = undo.holds(list);
             long keepMs = SupersededHistories.keepMs(leader.replica());
             long expiredMs = SupersededHistories.expiredUpToMs(leader.replica(), nowMs());
             return copy.call(store -> {
                 Map<String, Hold> holds = new HashMap<>();
                 BiConsumer<String, Hold> add = (key, hold) -> holds.merge(key, hold, Hold::max);
-                ranges.forEach((range, hold) -> range.keys().forEach(key -> add.accept(key, hold)));
+                ranges.forEach(held -> held.range().keys().forEach(key -> add.accept(key, held.hold())));
                 services.loans(store)
                         .lentKeys(leader.origin())
                         .forEach(key -> add.accept(key, Hold.indefinite(Reason.LOAN)));
@@ -274,7 +279,7 @@ public final class DeletionGate {
                         .map(ObjectStore.Listed::key)
                         .filter(key -> !needed.contains(key))
                         .filter(key -> ObjectName.ofKey(key)
-                                .filter(name -> hasOwnCopy || name.endOffset() <= saved.startOffset())
+                                .filter(name -> hasOwnCopy || name.baseOffset() < saved.startOffset())
                                 .isPresent())
                         .toList();
     }
@@ -299,6 +304,11 @@ public final class DeletionGate {
                 });
     }
 
+    /** The monotonic time by which a sweep has proposed again what the store refuses now. */
+    private static long retriedByMs(TierServices services) {
+        return services.elapsedMs() + 2 * services.settings().sweepIntervalMs();
+    }
+
     private static boolean removePage(TierServices services, ObjectStore store, List<String> keys)
             throws ObjectStoreException {
         try {
@@ -310,6 +320,7 @@ public final class DeletionGate {
                 throw e;
             }
             services.metrics().errors.increment();
+            services.refusals().add(String.valueOf(e.getMessage()), retriedByMs(services));
             services.logThrottle()
                     .log(
                             LOG.atWarn(),

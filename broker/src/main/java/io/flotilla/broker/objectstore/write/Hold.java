@@ -21,7 +21,7 @@ public record Hold(Reason reason, long untilMs) {
         SWEEP("it awaits the next sweep"),
         DELETION_REFUSED("the store refuses to delete objects"),
         STORAGE_CLASS("it also holds live records, and brokers rewrite only objects of the standard storage class"),
-        UNREADABLE("it also holds live records, and is corrupt"),
+        UNREADABLE("it also holds live records, and is unreadable"),
         REWRITES_OFF("it also holds live records, and a rewrite needs uploads, running cleanup and format version 8");
 
         private final String description;

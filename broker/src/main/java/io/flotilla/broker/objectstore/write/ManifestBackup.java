@@ -82,6 +82,11 @@ final class ManifestBackup implements Job {
                         .writeWithStableOffset(out));
     }
 
+    /** The log start of this term's last save; -1 before the first. */
+    long savedStartOffset() {
+        return savedStart;
+    }
+
     /** Where a restore from the manifest would end; -1 before this term's first save. */
     long savedEndOffset() {
         return Math.max(savedStart, savedEnd);

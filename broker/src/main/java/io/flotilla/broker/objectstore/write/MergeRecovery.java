@@ -7,9 +7,13 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.log.remote.format.ErasedCopy;
 import io.flotilla.log.remote.format.ObjectMerger;
 import io.flotilla.log.remote.format.ObjectReader;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.record.BatchCursor;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class MergeRecovery implements Job {
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.MergeRecovery");
 
-    /** A listed object that holds all offsets of a missing one, and more. */
+    /** A listed object that holds all offsets of a missing one. */
     private record Cover(Origin origin, ObjectName name, long size) {}
 
     private final Leadership leader;
@@ -92,8 +96,7 @@ final class MergeRecovery implements Job {
         for (Origin origin : gone.stream().map(RemoteObject::origin).distinct().toList()) {
             for (ObjectStore.Listed listed : new Folders(store).listAll(origin.prefix())) {
                 ObjectName.parse(listed.key().substring(origin.prefix().length()))
-                        .filter(name ->
-                                name.isMerged() && listed.size() <= MergeRule.MAX_BYTES && coversAny(name, gone))
+                        .filter(name -> name.isMerged() && coversAny(name, gone))
                         .ifPresent(name -> found.add(new Cover(origin, name, listed.size())));
             }
         }
@@ -142,6 +145,11 @@ final class MergeRecovery implements Job {
     private Optional<RemoteObject> put(ObjectStore store, Cover cover, List<RemoteObject> run, long nonce)
             throws ObjectStoreException {
         leader.requireCurrent();
+        if (run.size() == 1 && !run.get(0).isPlaceholder() && run.get(0).name().covers(cover.name())) {
+            return putRewrite(store, cover, run.get(0), nonce);
+        } else if (cover.size() > MergeRule.MAX_BYTES) {
+            return Optional.empty();
+        }
         ObjectReader.Whole source = new ObjectReader(store).whole(cover.origin(), cover.name(), cover.size());
         if (source == null) {
             return Optional.empty();
@@ -155,23 +163,63 @@ final class MergeRecovery implements Job {
         }
         ObjectMerger.Merged merged =
                 merger.finish(leader.origin(), leader.term(), nonce, max(run, RemoteObject::uploadedMs));
-        if (!isCopyOf(run, merged.object(), cover)) {
+        if (!isCopyOf(
+                run, merged.object(), cover, beginsErased(source, run.get(0).baseOffset()))) {
             return Optional.empty();
         }
         store.put(merged.object().key(), merged.content());
         return Optional.of(merged.object());
     }
 
+    /** Copies the {@linkplain Rewrites rewrite} of a missing object. It has that object's timestamps, and may be of any size. Blocks. */
+    private Optional<RemoteObject> putRewrite(ObjectStore store, Cover cover, RemoteObject missing, long nonce)
+            throws ObjectStoreException {
+        ObjectReader reader = new ObjectReader(store);
+        try {
+            RemoteObject source = reader.index(cover.origin(), cover.name(), cover.size())
+                    .toObject(cover.origin(), cover.name(), cover.size(), missing.uploadedMs());
+            if (source.maxTimestamp() != missing.maxTimestamp()) {
+                return Optional.empty();
+            }
+            ErasedCopy content = new ErasedCopy(reader, source, 0, leader.origin());
+            RemoteObject copy = content.toObject(leader.origin(), leader.term(), ObjectName.mergedNonce(nonce));
+            store.put(copy.key(), content);
+            return Optional.of(copy);
+        } catch (CorruptObjectException e) {
+            return Optional.empty();
+        } catch (ObjectStoreException e) {
+            if (!e.concernsOneObject()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the batch at an offset has lost records, as in a rewrite. */
+    private static boolean beginsErased(ObjectReader.Whole source, long offset) {
+        BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(source.batches()));
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            if (cursor.batch().baseOffset() >= offset && !cursor.batch().isControl()) {
+                return cursor.batch().isCompacted();
+            }
+        }
+        return false;
+    }
+
     /**
-     * Another history can have other records at the same offsets, so the batches must match the run in size and time. A placeholder
+     * Another history can have other records at the same offsets, so the batches must match the run in time, and in size
+     * unless they are erased. A placeholder
      * knows neither, but only its own object and later merges have at least its term.
      */
-    private static boolean isCopyOf(List<RemoteObject> run, RemoteObject copy, Cover cover) {
+    private static boolean isCopyOf(List<RemoteObject> run, RemoteObject copy, Cover cover, boolean isErased) {
         if (run.stream().anyMatch(RemoteObject::isPlaceholder)) {
             return cover.name().term() >= max(run, RemoteObject::term);
         }
-        return copy.dataBytes()
-                        == run.stream().mapToLong(RemoteObject::dataBytes).sum()
+        return (isErased
+                        || copy.dataBytes()
+                                == run.stream()
+                                        .mapToLong(RemoteObject::dataBytes)
+                                        .sum())
                 && copy.maxTimestamp() == max(run, RemoteObject::maxTimestamp);
     }
 

@@ -9,13 +9,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** What a merge sees of a partition's copy. */
 record MergedCopy(Leadership leader, PartitionCopy copy) implements Merges.Subject {
+    @Override
+    public boolean acceptsUploads() {
+        return copy.mode() == BackupMode.COPIED;
+    }
+
     /** A round's draft would bring the replaced objects back. */
     @Override
     public boolean mayMerge() {
-        return copy.mode() == BackupMode.COPIED
-                && copy.saved().exists()
-                && copy.draft == null
-                && !copy.mustBeReplaced();
+        return acceptsUploads() && copy.saved().exists() && copy.draft == null && !copy.mustBeReplaced();
     }
 
     @Override
@@ -23,6 +25,11 @@ record MergedCopy(Leadership leader, PartitionCopy copy) implements Merges.Subje
         return RemoteObject.endingAfter(
                 copy.saved().generation().objects(),
                 Math.max(offset, leader.log().logStartOffset()));
+    }
+
+    @Override
+    public long savedStartOffset() {
+        return copy.saved().generation().startOffset();
     }
 
     @Override

@@ -7,16 +7,26 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What a merge sees of a partition's tiered objects. */
-record MergedTiers(Leadership leader, TieredRepair repair, ReplacedObjects replaced) implements Merges.Subject {
+record MergedTiers(Leadership leader, TieredRepair repair, ManifestBackup backup) implements Merges.Subject {
     /** A topic whose uploads are off promises to write no records to the store. */
     @Override
+    public boolean acceptsUploads() {
+        return leader.replica().config().tiering().uploads();
+    }
+
+    @Override
     public boolean mayMerge() {
-        return leader.replica().config().tiering().uploads() && !repair.isDue();
+        return acceptsUploads() && !repair.isDue();
     }
 
     @Override
     public List<RemoteObject> objectsFrom(long offset) {
         return repair.objectsFrom(offset);
+    }
+
+    @Override
+    public long savedStartOffset() {
+        return backup.savedStartOffset();
     }
 
     @Override
@@ -26,7 +36,7 @@ record MergedTiers(Leadership leader, TieredRepair repair, ReplacedObjects repla
 
     @Override
     public CompletableFuture<Void> replace(RemoteObject merged) {
-        replaced.add(merged.name());
+        backup.replaced().add(merged.name());
         return leader.commit(new ManifestChange.Merged(merged));
     }
 }

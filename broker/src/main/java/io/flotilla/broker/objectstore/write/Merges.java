@@ -4,6 +4,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.objectstore.generation.Slots;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.MergeRule;
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
@@ -12,9 +13,10 @@ import io.flotilla.log.remote.format.ObjectIndex;
 import io.flotilla.log.remote.format.ObjectMerger;
 import io.flotilla.log.remote.format.ObjectReader;
 import io.flotilla.wire.format.FormatGate;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -35,11 +37,17 @@ final class Merges implements Job {
 
     /** The tiered objects of a partition, or those of its copy. */
     interface Subject {
+        /** Whether the topic's settings let new objects into this list. */
+        boolean acceptsUploads();
+
         /** Whether a merge may start now. */
         boolean mayMerge();
 
         /** The objects that end after an offset and after the log start, in order. */
         List<RemoteObject> objectsFrom(long offset);
+
+        /** The log start that the saved list has. The undo list has taken the records below it. */
+        long savedStartOffset();
 
         /** Where the objects of an origin are. Any thread. */
         String prefix(Origin origin);
@@ -54,8 +62,8 @@ final class Merges implements Job {
     private final Slots slots;
     private final RandomGenerator nonces;
 
-    /** Offsets that no merge crosses in this term, because an object there is unreadable or does not continue its predecessor. */
-    private final Set<Long> borders = new HashSet<>();
+    /** Offsets that no merge crosses in this term, because an object there is cold, unreadable or does not continue its predecessor. */
+    private final NavigableSet<Long> borders = new TreeSet<>();
 
     /** The rule of the last search. */
     private @Nullable MergeRule rule;
@@ -68,8 +76,13 @@ final class Merges implements Job {
 
     private long pausedUntilMs = Long.MIN_VALUE;
 
-    /** The outcome of reading a run: a merged object of its first {@code count} objects, which is null for fewer than two. */
-    private record Outcome(int count, @Nullable RemoteObject merged) {}
+    /**
+     * The outcome of reading a run.
+     *
+     * @param merged holds its first {@code count} objects; null for fewer than two
+     * @param borders where the next runs must end
+     */
+    private record Outcome(int count, @Nullable RemoteObject merged, List<Long> borders) {}
 
     Merges(Leadership leader, Subject subject, TierServices services, Slots slots) {
         this.leader = leader;
@@ -111,6 +124,7 @@ final class Merges implements Job {
         }
         MergeRule.Choice choice = current.choose(rest.subList(1, rest.size()), this::mayJoin);
         lastFinished = rest.get(choice.finishedObjects());
+        borders.headSet(lastFinished.baseOffset()).clear();
         lastSearched = choice.run().isEmpty() ? rest.get(rest.size() - 1) : null;
         return choice.run();
     }
@@ -142,10 +156,22 @@ final class Merges implements Job {
         long nonce = nonces.nextLong();
         long startMs = services.elapsedMs();
         EventLoop loop = leader.replica().loop();
-        return slots.run(loop, () -> services.store().run(loop, store -> put(store, run, nonce)))
-                .thenCompose(outcome -> commit(run, outcome))
+        return slots.run(loop, () -> services.store().run(loop, store -> merge(store, run, nonce)))
+                .thenCompose(this::commit)
                 // A partition with a long backlog leaves the slots to others for half of the time.
                 .thenRun(() -> pausedUntilMs = 2 * services.elapsedMs() - startMs);
+    }
+
+    /** Reading a cold object costs a fee, and so does deleting it early. Blocks. */
+    private Outcome merge(ObjectStore store, List<RemoteObject> run, long nonce) throws ObjectStoreException {
+        ObjectLookup lookup = new ObjectLookup(store);
+        List<Long> aroundCold = new ArrayList<>();
+        for (RemoteObject object : run) {
+            if (lookup.isCold(subject.prefix(object.origin()) + object.name())) {
+                aroundCold.addAll(List.of(object.baseOffset(), object.endOffset()));
+            }
+        }
+        return aroundCold.isEmpty() ? put(store, run, nonce) : new Outcome(0, null, aroundCold);
     }
 
     /** Merges the longest start of a run that is intact and continuous. Blocks. */
@@ -165,24 +191,24 @@ final class Merges implements Job {
             }
             merger.add(source, object.endOffset());
             if (merger.endOffset() != object.endOffset()) {
-                return new Outcome(0, null);
+                return new Outcome(0, null, List.of(run.get(1).baseOffset()));
             }
             previous = source.index();
             uploadedMs = Math.max(uploadedMs, object.uploadedMs());
             count++;
         }
+        List<Long> border =
+                count < run.size() ? List.of(run.get(Math.max(1, count)).baseOffset()) : List.of();
         if (count < 2) {
-            return new Outcome(count, null);
+            return new Outcome(count, null, border);
         }
         ObjectMerger.Merged merged = merger.finish(leader.origin(), leader.term(), nonce, uploadedMs);
         store.put(subject.prefix(leader.origin()) + merged.object().name(), merged.content());
-        return new Outcome(count, merged.object());
+        return new Outcome(count, merged.object(), border);
     }
 
-    private CompletableFuture<Void> commit(List<RemoteObject> run, Outcome outcome) {
-        if (outcome.count() < run.size()) {
-            borders.add(run.get(Math.max(1, outcome.count())).baseOffset());
-        }
+    private CompletableFuture<Void> commit(Outcome outcome) {
+        borders.addAll(outcome.borders());
         RemoteObject merged = outcome.merged();
         return merged == null
                 ? CompletableFuture.completedFuture(null)

@@ -148,11 +148,19 @@ record StoredHistory(
                         || kept.stream().map(RestorePoint::copy).anyMatch(copy::equals));
     }
 
+    /** Whether the copy's last object may have lost records to {@link Rewrites}. */
+    boolean endsWithRewrite() {
+        List<RemoteObject> objects = copy.generation().objects();
+        return objects.size() == 1
+                && objects.get(0).name().isMerged()
+                && objects.get(0).baseOffset() < copy.generation().startOffset();
+    }
+
     /** The checksum of the copy's last batch; empty if that cannot be read. */
     OptionalLong lastCopiedChecksum(ObjectStore store) throws ObjectStoreException {
         RestorePoint point = new RestorePoint(SavedPartition.EMPTY, copy, List.of());
         long last = point.endOffset() - 1;
-        return point.scan(store, last, Runnable::run).next(1) instanceof Piece.Batches batches
+        return point.scan(store, last, Runnable::run).skippingArchived().next(1) instanceof Piece.Batches batches
                 ? checksumAt(Unpooled.wrappedBuffer(batches.bytes()), last)
                 : OptionalLong.empty();
     }
@@ -199,9 +207,11 @@ record StoredHistory(
                         .toList();
     }
 
+    /** Whether an object spans several of a manifest's, or is a rewrite of one. */
     private static boolean isMergeIn(Manifest manifest, ObjectName name) {
         return manifest.find(name.baseOffset())
-                .filter(first -> first.endOffset() < name.endOffset())
+                .filter(first -> first.endOffset() < name.endOffset()
+                        || (name.isMerged() && name.covers(first.name()) && !name.equals(first.name())))
                 .isPresent();
     }
 
@@ -222,6 +232,11 @@ record StoredHistory(
                         Math.max(manifest.term(), name.term()),
                         new ManifestChange.Uploaded(object, index.epochs(), tiered.logStartOffset()));
             } catch (CorruptObjectException e) {
+                break;
+            } catch (ObjectStoreException e) {
+                if (!e.concernsOneObject()) {
+                    throw e;
+                }
                 break;
             }
         }

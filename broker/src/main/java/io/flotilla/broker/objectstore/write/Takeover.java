@@ -98,7 +98,7 @@ final class Takeover implements Job {
 
     /**
      * When a restore is undone, the two histories may have used the same terms for the same offsets, so that only their records differ.
-     * Compaction also changes batches, so where it has reached the copy's last batch, a new generation replaces the copy unchecked.
+     * Compaction and rewrites also change batches, so where they have reached the copy's last batch, a new generation replaces the copy unchecked.
      */
     private CompletableFuture<Boolean> hasForeignCopy(StoredHistory history) {
         leader.requireCurrent();
@@ -109,7 +109,8 @@ final class Takeover implements Job {
                 || last < Math.max(leader.log().logStartOffset(), leader.log().localStartOffset())) {
             return completedFuture(isForeign);
         }
-        if (last < history.copy().generation().cleanedOffset()
+        if (history.endsWithRewrite()
+                || last < history.copy().generation().cleanedOffset()
                 || leader.log().backup().isCompactedFrom(last)) {
             copy.isUnverified = true;
             return completedFuture(false);

@@ -23,6 +23,7 @@ public record TierServices(
         TierSettings settings,
         TierMetrics metrics,
         StoreLosses losses,
+        RefusedDeletions refusals,
         LogThrottle logThrottle,
         long startedMs) {
     /** Whether the cluster's format version has opened a gate. Any thread. */

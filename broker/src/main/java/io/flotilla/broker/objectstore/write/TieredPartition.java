@@ -67,6 +67,7 @@ final class TieredPartition {
     private final ManifestBackup manifestBackup;
     private final PartitionCopy copy;
     private final DeletionGate gate;
+    private final ErasureCheck erasure;
     private final Takeover takeover;
     private final SupersededHistories superseded;
     private final TieredRepair repair;
@@ -128,10 +129,16 @@ final class TieredPartition {
         add(new CopySweep(leader, gate, copy, manifestBackup, services));
         add(undo);
         add(superseded);
-        MergedTiers tiers = new MergedTiers(leader, repair, manifestBackup.replaced());
+        MergedTiers tiers = new MergedTiers(leader, repair, manifestBackup);
+        MergedCopy copies = new MergedCopy(leader, copy);
         add(new MergeRecovery(leader, repair, tieredAudit, tiers, services));
         add(new Merges(leader, tiers, services, mergeSlots));
-        add(new Merges(leader, new MergedCopy(leader, copy), services, mergeSlots));
+        add(new Merges(leader, copies, services, mergeSlots));
+        Rewrites tierRewrites = new Rewrites(leader, tiers, services, mergeSlots);
+        Rewrites copyRewrites = new Rewrites(leader, copies, services, mergeSlots);
+        add(tierRewrites);
+        add(copyRewrites);
+        this.erasure = new ErasureCheck(leader, gate, undo, tierRewrites, copyRewrites, services);
     }
 
     private void add(Job job) {
@@ -153,6 +160,11 @@ final class TieredPartition {
 
     List<Undoable> undoable() {
         return undo.undoable();
+    }
+
+    /** Any thread. */
+    CompletableFuture<ErasureCheck.Result> checkErasure() {
+        return leader.replica().ask(erasure::run);
     }
 
     /** Any thread. */
@@ -306,7 +318,8 @@ final class TieredPartition {
                 Math.max(backupLagMs(), isInDoubt() ? 1 : 0),
                 storedBytes + copy.savedBytes(),
                 loss.isPresent() ? loss.get() + failure(0).map("; "::concat).orElse("") : problem(),
-                loss.isPresent());
+                loss.isPresent(),
+                replica.leaderId());
     }
 
     private boolean isInDoubt() {

@@ -110,6 +110,13 @@ public final class TieredPartitions {
                 : candidates.get(Math.floorMod(spotChecks++, candidates.size())).spotCheck();
     }
 
+    /** Finds the objects with deleted records of a partition. Empty unless it is led and saved here. Completes on any thread. */
+    public Optional<CompletableFuture<ErasureCheck.Result>> checkErasure(PartitionId id) {
+        return Optional.ofNullable(partitions.get(id))
+                .filter(partition -> partition.leader().isCurrent())
+                .map(TieredPartition::checkErasure);
+    }
+
     /** Asks each partition led here how far it is saved. Completes on any thread. */
     public CompletableFuture<List<BackupStatus>> statuses(boolean onlyConfirmed) {
         poll();

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.log.LogTiering;
 import io.flotilla.log.PlannedUpload;
+import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.RemoteObject;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,12 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds lost tiered objects from the local log, and remembers those that it cannot rebuild. A rebuilt object has its old key and
- * bytes, so no manifest changes.
+ * bytes, so no manifest changes. The exception is an object of {@link Rewrites}, whose bytes the log never had.
  */
 final class TieredRepair implements Job, PartitionAudit.Subject {
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.TieredRepair");
@@ -195,9 +197,39 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
         if (!object.origin().equals(leader.origin()) || !log.holds(object)) {
             return completedFuture(false);
         }
-        PlannedUpload upload = log.repeatUpload(object, services.settings().objectBytes());
-        return services.store().run(leader.replica().loop(), store -> uploads.put(store, upload, object::equals)
-                .object()
-                .equals(object));
+        return upload(object, object::equals)
+                .thenCompose(same -> same.isPresent() || !mayBeRewrite(object)
+                        ? completedFuture(same.isPresent())
+                        : replace(object));
+    }
+
+    private boolean mayBeRewrite(RemoteObject object) {
+        return object.name().isMerged() && object.baseOffset() < leader.log().logStartOffset();
+    }
+
+    /** The new object has the deleted records again, until the next rewrite. */
+    private CompletableFuture<Boolean> replace(RemoteObject lost) {
+        if (!leader.log().tiering().holds(lost)) {
+            return completedFuture(false);
+        }
+        long nonce = services.environment().random().newGenerator().nextLong();
+        RemoteObject renamed = new RemoteObject(
+                lost.origin(), lost.baseOffset(), lost.endOffset(), leader.term(), nonce, 0, 0, -1, lost.uploadedMs());
+        return upload(renamed, built -> built.name().equals(renamed.name())).thenCompose(stored -> {
+            if (stored.isEmpty()) {
+                return completedFuture(false);
+            }
+            manifest.replaced().add(renamed.name());
+            return leader.commit(new ManifestChange.Merged(stored.get())).thenApply(nothing -> true);
+        });
+    }
+
+    /** Builds an object's offsets from the log, and stores the result if it is wanted. */
+    private CompletableFuture<Optional<RemoteObject>> upload(RemoteObject object, Predicate<RemoteObject> wanted) {
+        PlannedUpload upload =
+                leader.log().tiering().repeatUpload(object, services.settings().objectBytes());
+        return services.store().run(leader.replica().loop(), store -> Optional.of(
+                        uploads.put(store, upload, wanted).object())
+                .filter(wanted));
     }
 }

@@ -20,10 +20,9 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -70,7 +69,7 @@ final class UndoWindow implements Job {
         Generation kept = next.generation();
         long startOffset = next.exists() ? kept.startOffset() : leader.log().logStartOffset();
         List<RemoteObject> rest = saved.from(startOffset).objects();
-        boolean isReplaced = !rest.isEmpty() && !kept.objects().contains(rest.get(0));
+        boolean isReplaced = !rest.isEmpty() && !kept.objects().contains(rest.get(0)) && !kept.isErased();
         if (!next.exists() && !settings().enabled()) {
             return keep(DeletedRange.of(nowMs(), Cause.SWITCHED_OFF, saved, saved.endOffset()));
         }
@@ -121,17 +120,22 @@ final class UndoWindow implements Job {
         return list != null && list.names(origin, name);
     }
 
-    /** The ranges of a list whose delay has not ended. */
-    Map<DeletedRange, Hold> holds(UndoList found) {
-        Map<DeletedRange, Hold> holds = new IdentityHashMap<>();
-        found.ranges().stream()
+    /** A range whose delay has not ended. */
+    record HeldRange(DeletedRange range, Hold hold) {}
+
+    List<HeldRange> holds(UndoList found) {
+        return found.ranges().stream()
                 .filter(range -> !isOver(range))
-                .forEach(range -> holds.put(range, holdFrom(range.deletedMs())));
-        return holds;
+                .map(range -> new HeldRange(range, holdFrom(range.deletedMs())))
+                .toList();
     }
 
-    /** The hold on records that were deleted at a time. */
-    Hold holdFrom(long deletedMs) {
+    /** The hold that records get if they leave the backup now; empty if the topic has no delay for their kind of object. */
+    Optional<Hold> nextHold(boolean tiered) {
+        return isSupported() && settings().delaysDeletion(tiered) ? Optional.of(holdFrom(nowMs())) : Optional.empty();
+    }
+
+    private Hold holdFrom(long deletedMs) {
         long delayMs = settings().deleteDelayMs();
         return leader.replica().isCleanupPaused()
                 ? Hold.indefinite(Hold.Reason.UNDO_WINDOW)

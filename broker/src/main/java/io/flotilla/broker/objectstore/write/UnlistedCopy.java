@@ -61,6 +61,10 @@ final class UnlistedCopy {
                 chain.addFirst(index.toObject(origin, name, listed.size(), Math.max(0, index.maxTimestamp())));
             } catch (CorruptObjectException e) {
                 // No restore could read it either.
+            } catch (ObjectStoreException e) {
+                if (!e.concernsOneObject()) {
+                    throw e;
+                }
             }
         }
         if (chain.isEmpty()) {

@@ -61,33 +61,16 @@ public final class AbortingCopy implements ObjectStore.Content {
         return new Bytes();
     }
 
-    private final class Bytes extends InputStream {
-        private ByteBuffer chunk = ByteBuffer.allocate(0);
-        private long chunkEnd;
+    private final class Bytes extends ChunkStream {
+        private long position;
 
         @Override
-        public int read() throws IOException {
-            return fill() ? Byte.toUnsignedInt(chunk.get()) : -1;
-        }
-
-        @Override
-        public int read(byte[] target, int at, int maxBytes) throws IOException {
-            if (!fill()) {
-                return -1;
-            }
-            int length = Math.min(maxBytes, chunk.remaining());
-            chunk.get(target, at, length);
-            return length;
-        }
-
-        private boolean fill() throws IOException {
-            if (!chunk.hasRemaining() && chunkEnd < length()) {
-                chunk = chunkEnd < dataBytes
-                        ? store.get(sourceKey, chunkEnd, (int) Math.min(ObjectScan.REQUEST_BYTES, dataBytes - chunkEnd))
-                        : ByteBuffer.wrap(index);
-                chunkEnd += chunk.remaining();
-            }
-            return chunk.hasRemaining();
+        ByteBuffer nextChunk() throws IOException {
+            ByteBuffer chunk = position < dataBytes
+                    ? store.get(sourceKey, position, (int) Math.min(ObjectScan.REQUEST_BYTES, dataBytes - position))
+                    : ByteBuffer.wrap(index).position((int) (position - dataBytes));
+            position += chunk.remaining();
+            return chunk;
         }
     }
 }

@@ -89,7 +89,7 @@ public final class ObjectReader {
     /** All of an object, checked. */
     public record Whole(ObjectIndex index, ByteBuffer batches) {}
 
-    /** Reads a small object in one request. Returns null if it is missing or corrupt. */
+    /** Reads a small object in one request. Returns null if it is missing, archived or corrupt. */
     public @Nullable Whole whole(Origin origin, ObjectName name, long size) throws ObjectStoreException {
         String key = keys.apply(origin, name);
         try {
@@ -104,7 +104,7 @@ public final class ObjectReader {
         } catch (CorruptObjectException e) {
             return null;
         } catch (ObjectStoreException e) {
-            if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
+            if (!e.concernsOneObject()) {
                 throw e;
             }
             return null;

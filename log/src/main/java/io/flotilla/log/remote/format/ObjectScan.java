@@ -64,6 +64,8 @@ public final class ObjectScan {
     /** The stages after {@link #objects} cover the offsets below this one. */
     private long listedOffset;
 
+    private boolean skipsArchived;
+
     /**
      * @param fromOffset the scan begins with the block that holds it
      * @param threads send requests ahead; the scan never waits for one to become free
@@ -78,6 +80,12 @@ public final class ObjectScan {
         this.toOffset = toOffset;
         this.threads = threads;
         this.listedOffset = fromOffset;
+    }
+
+    /** Makes the scan report archived objects as lost, instead of failing. Call it before the first piece. */
+    public ObjectScan skippingArchived() {
+        skipsArchived = true;
+        return this;
     }
 
     /**
@@ -173,6 +181,8 @@ public final class ObjectScan {
     private Piece lost(RemoteObject object, long from, long to, IOException failure) throws ObjectStoreException {
         if (!(failure instanceof ObjectStoreException ofStore)) {
             return new Piece.Lost(from, to, Piece.Cause.CORRUPT, String.valueOf(failure.getMessage()));
+        } else if (skipsArchived && ofStore.kind() == ObjectStoreException.Kind.ARCHIVED) {
+            return new Piece.Lost(from, to, Piece.Cause.ARCHIVED, "Object " + reader.key(object) + " is archived");
         } else if (ofStore.kind() != ObjectStoreException.Kind.NOT_FOUND) {
             throw ofStore;
         }

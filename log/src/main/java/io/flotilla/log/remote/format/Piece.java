@@ -49,6 +49,8 @@ public sealed interface Piece {
         /** The list of objects has a gap. */
         UNLISTED,
         MISSING,
+        /** See {@link ObjectScan#skippingArchived}. */
+        ARCHIVED,
         CORRUPT
     }
 }

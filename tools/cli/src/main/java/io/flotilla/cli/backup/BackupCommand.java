@@ -72,13 +72,18 @@ public final class BackupCommand implements Runnable {
                     "bytes",
                     result.bytes(),
                     "problems",
-                    result.problems())));
+                    result.problems(),
+                    "erasure",
+                    ErasureOutput.toJson(result.erasure()))));
         } else if (intact) {
             out().println("The backup is intact: " + (result.withState() ? "the cluster's state, and " : "")
                     + Amounts.bytes(result.bytes()) + " of records in "
                     + Amounts.count(result.partitions(), "partition"));
         } else {
             result.problems().forEach(problem -> out().println(Escapes.line(problem)));
+        }
+        if (!json) {
+            ErasureOutput.print(result.erasure(), out(), spec.commandLine().getErr());
         }
         if (!intact) {
             throw new CommandException("a restore would be incomplete: "

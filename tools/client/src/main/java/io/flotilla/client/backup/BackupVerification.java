@@ -20,7 +20,7 @@ public final class BackupVerification {
      * @param bytes of the batches that passed
      * @param problems what a restore would lack, and why
      */
-    public record Result(boolean withState, int partitions, long bytes, List<String> problems) {}
+    public record Result(boolean withState, int partitions, long bytes, List<String> problems, ErasureReport erasure) {}
 
     private final KafkaClient client;
     private final List<TopicBackup> topics;
@@ -48,7 +48,7 @@ public final class BackupVerification {
                 finished++;
             }
         }
-        return new Result(withState, partitions, bytes, List.copyOf(problems));
+        return new Result(withState, partitions, bytes, List.copyOf(problems), ErasureReport.read(client, topics));
     }
 
     private void verify(TopicBackup topic, int partition) {
@@ -56,7 +56,7 @@ public final class BackupVerification {
         long offset = 0;
         long end = Long.MAX_VALUE;
         while (offset < end) {
-            VerifyBackupResponse part = call(new VerifyBackupRequest(topic.id(), partition, offset));
+            VerifyBackupResponse part = call(new VerifyBackupRequest(topic.id(), partition, offset, false));
             if (isDeleted(part)) {
                 return;
             }

@@ -1,0 +1,154 @@
+package io.flotilla.log.remote.format;
+
+import io.flotilla.log.fs.Checksum;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.EmptyBatch;
+import io.flotilla.wire.record.InvalidBatchException;
+import io.flotilla.wire.record.KeptRecords;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RecordReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * A copy of an object without the records below an offset. Their batches keep only their headers, as after compaction. So the copy has
+ * the source's offsets, epochs, timestamps and transaction markers, and can take its place in any list.
+ *
+ * <p>It reads the source once to build the index, and again during the upload, so it holds only one request's bytes. Blocks.
+ */
+public final class ErasedCopy implements ObjectStore.Content {
+    private final ObjectReader reader;
+    private final RemoteObject source;
+    private final List<Block> sourceBlocks;
+    private final long startOffset;
+    private final ObjectIndex index;
+    private final byte[] encodedIndex;
+
+    /**
+     * @param startOffset of the first record that stays
+     * @param target the partition under whose prefix the copy goes
+     * @throws CorruptObjectException if the source fails a check, or the batch around the offset is unreadable
+     */
+    public ErasedCopy(ObjectReader reader, RemoteObject source, long startOffset, Origin target)
+            throws ObjectStoreException, CorruptObjectException {
+        ObjectIndex old = reader.index(source);
+        this.reader = reader;
+        this.source = source;
+        this.sourceBlocks = old.blocks();
+        this.startOffset = startOffset;
+        this.index = new ObjectIndex(target.topicId(), target.partition(), measure(), old.epochs(), old.aborted());
+        this.encodedIndex = index.encode();
+    }
+
+    /** The copy's entry in a list. Retention counts from the source's upload. */
+    public RemoteObject toObject(Origin target, int term, long nonce) {
+        ObjectName name = new ObjectName(source.baseOffset(), source.endOffset(), term, nonce);
+        return index.toObject(target, name, length(), source.uploadedMs());
+    }
+
+    @Override
+    public long length() {
+        return index.dataBytes() + encodedIndex.length;
+    }
+
+    @Override
+    public InputStream open() {
+        Blocks blocks = new Blocks();
+        ByteBuffer end = ByteBuffer.wrap(encodedIndex);
+        return new ChunkStream() {
+            @Override
+            ByteBuffer nextChunk() throws IOException {
+                return blocks.hasNext() ? blocks.next() : end;
+            }
+        };
+    }
+
+    private List<Block> measure() throws ObjectStoreException, CorruptObjectException {
+        List<Block> measured = new ArrayList<>();
+        Blocks blocks = new Blocks();
+        long position = 0;
+        for (Block old : sourceBlocks) {
+            ByteBuffer bytes = blocks.next();
+            int length = bytes.remaining();
+            measured.add(new Block(
+                    old.baseOffset(), old.endOffset(), position, length, old.maxTimestamp(), Checksum.of(bytes)));
+            position += length;
+        }
+        return measured;
+    }
+
+    /** Produces the copy's blocks in order. */
+    private final class Blocks {
+        /** The unused rest of the last request, which begins with block {@link #number}. */
+        private ByteBuffer fetched = ByteBuffer.allocate(0);
+
+        private int number;
+
+        boolean hasNext() {
+            return number < sourceBlocks.size();
+        }
+
+        ByteBuffer next() throws ObjectStoreException, CorruptObjectException {
+            Block block = sourceBlocks.get(number);
+            if (!fetched.hasRemaining()) {
+                int end = number + 1;
+                while (end < sourceBlocks.size()
+                        && sourceBlocks.get(end).endPosition() - block.position() <= ObjectScan.REQUEST_BYTES) {
+                    end++;
+                }
+                fetched = reader.blocks(source, sourceBlocks.subList(number, end));
+            }
+            ByteBuffer bytes = fetched.slice(fetched.position(), block.length());
+            fetched.position(fetched.position() + block.length());
+            number++;
+            return block.baseOffset() < startOffset ? erase(bytes) : bytes;
+        }
+    }
+
+    private ByteBuffer erase(ByteBuffer block) throws CorruptObjectException {
+        ByteBuf out = Unpooled.buffer();
+        BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(block));
+        try {
+            while (cursor.next() == BatchCursor.Step.BATCH) {
+                erase(cursor.batch(), out);
+            }
+        } catch (InvalidBatchException e) {
+            throw new CorruptObjectException(reader.key(source), "has an unreadable batch: " + e.getMessage());
+        }
+        return out.nioBuffer();
+    }
+
+    private void erase(RecordBatch batch, ByteBuf out) {
+        if (batch.baseOffset() >= startOffset || batch.isControl() || EmptyBatch.is(batch)) {
+            out.writeBytes(batch.buffer(), batch.position(), batch.sizeInBytes());
+            return;
+        }
+        BitSet kept = batch.nextOffset() > startOffset ? liveRecords(batch) : new BitSet();
+        if (kept.isEmpty()) {
+            EmptyBatch.writeHeaderOf(batch, out);
+        } else {
+            KeptRecords.write(batch, kept, RecordBatch.NO_TIMESTAMP, out);
+        }
+    }
+
+    private BitSet liveRecords(RecordBatch batch) {
+        BitSet live = new BitSet();
+        try (RecordReader records = new RecordReader(batch)) {
+            while (records.next()) {
+                live.set(records.index(), records.offset() >= startOffset);
+            }
+        }
+        return live;
+    }
+}

@@ -1,0 +1,105 @@
+package io.flotilla.client.backup;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeBackupResponse.Partition;
+import io.flotilla.wire.message.VerifyBackupRequest;
+import io.flotilla.wire.message.VerifyBackupResponse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects that still hold records below their partitions' log starts, as the leaders report them.
+ *
+ * @param hasDeletions whether any checked partition has a log start above 0
+ * @param unchecked the partitions whose leader is down, cannot list the store, or runs a release without this check
+ */
+public record ErasureReport(boolean hasDeletions, List<Remnant> remnants, List<String> unchecked) {
+    /**
+     * The objects of a partition that stay for one reason.
+     *
+     * @param reason such as {@code UNDO_WINDOW}
+     * @param description the reason in words
+     * @param key of the object that stays longest
+     * @param until when that object is gone at the latest; null if nothing limits it
+     */
+    public record Remnant(
+            String topic,
+            int partition,
+            long logStartOffset,
+            int objects,
+            String reason,
+            String description,
+            String key,
+            @Nullable Instant until) {}
+
+    /** Asks each partition's leader once. A failure leaves the partition unchecked. */
+    public static ErasureReport read(KafkaClient client, List<TopicBackup> topics) {
+        boolean hasDeletions = false;
+        List<Remnant> remnants = new ArrayList<>();
+        List<String> unchecked = new ArrayList<>();
+        Set<Integer> silent = new HashSet<>();
+        for (TopicBackup topic : topics) {
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                VerifyBackupResponse answer =
+                        ask(client, topic.reports().get(partition), silent).orElse(null);
+                if (answer == null) {
+                    unchecked.add(topic.name() + "-" + partition);
+                } else {
+                    hasDeletions |= answer.logStartOffset() > 0;
+                    remnants.addAll(remnantsOf(topic.name(), partition, answer));
+                }
+            }
+        }
+        return new ErasureReport(hasDeletions, remnants, unchecked);
+    }
+
+    /** @param silent the brokers that have failed to answer, and get no further request */
+    private static Optional<VerifyBackupResponse> ask(
+            KafkaClient client, @Nullable Partition report, Set<Integer> silent) {
+        if (report == null || report.leaderId() < 0 || silent.contains(report.leaderId())) {
+            return Optional.empty();
+        }
+        VerifyBackupRequest request = VerifyBackupRequest.builder()
+                .topicId(report.topicId())
+                .partition(report.partition())
+                .onlyErasure(true)
+                .build();
+        try {
+            VerifyBackupResponse answer = client.call(report.leaderId(), request);
+            while (!answer.progress().isEmpty()) {
+                answer = client.call(report.leaderId(), request);
+            }
+            return Optional.of(answer)
+                    .filter(last -> last.errorCode() == ErrorCode.NONE.code() && last.logStartOffset() >= 0);
+        } catch (ClientException e) {
+            silent.add(report.leaderId());
+            return Optional.empty();
+        }
+    }
+
+    private static List<Remnant> remnantsOf(String topic, int partition, VerifyBackupResponse answer) {
+        return answer.remnants().stream()
+                .map(each -> new Remnant(
+                        topic,
+                        partition,
+                        answer.logStartOffset(),
+                        each.objects(),
+                        each.reason(),
+                        each.description(),
+                        each.key(),
+                        each.untilMs() < 0 ? null : Instant.ofEpochSecond(each.untilMs() / 1_000 + 1)))
+                .toList();
+    }
+
+    /** Whether no object of these topics holds a record below its log's start. */
+    public boolean isComplete() {
+        return remnants.isEmpty() && unchecked.isEmpty();
+    }
+}
