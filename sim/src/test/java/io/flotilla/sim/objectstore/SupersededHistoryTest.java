@@ -10,6 +10,7 @@ import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.remote.ObjectStore.StorageClass;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.workloads.TierWorkload;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -97,6 +99,43 @@ class SupersededHistoryTest {
         assertThat(store.objects().keySet()).noneMatch(key -> key.contains("superseded"));
         assertThat(alerts()).isEmpty();
         assertThat(rescue(Superseded.LAST).errorMessage()).contains("no such superseded history");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void aNewLeaderContinuesAlthoughEverythingIsArchived(String setting) {
+        begin(setting);
+        cluster.run(3_000);
+        Set<String> archived = archiveEverything();
+        restart();
+        write("new");
+
+        assertThat(alerts()).extracting(DescribeBackupResponse.Alert::kind).isSubsetOf("STORE_LOST_OBJECTS");
+        store.bucket().transition(archived, StorageClass.COLD);
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+        assertThat(store.objects().keySet()).noneMatch(key -> key.contains("superseded"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void theArchivedObjectsOfASupersededHistoryStay(String setting) {
+        List<MemoryFileSystem> snapshot = begin(setting);
+        write("lost");
+        cluster.run(3_000);
+        List<String> records = archiveEverything().stream()
+                .filter(key -> key.endsWith(".records"))
+                .toList();
+        restore(snapshot);
+        write("new");
+        cluster.run(30_000);
+
+        assertThat(store.objects().keySet()).containsAll(records);
+    }
+
+    private Set<String> archiveEverything() {
+        Set<String> keys = Set.copyOf(store.objects().keySet());
+        store.bucket().transition(keys, StorageClass.ARCHIVED);
+        return keys;
     }
 
     @Test

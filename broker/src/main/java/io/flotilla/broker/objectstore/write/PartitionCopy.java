@@ -11,6 +11,7 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
@@ -125,7 +126,10 @@ final class PartitionCopy {
     private Optional<SavedGeneration> read(ObjectStore objects) throws IOException {
         try {
             return new Generations(objects, leader.origin()).newest();
-        } catch (CorruptObjectException e) {
+        } catch (CorruptObjectException | ObjectStoreException e) {
+            if (e instanceof ObjectStoreException failure && failure.kind() != ObjectStoreException.Kind.ARCHIVED) {
+                throw e;
+            }
             LOG.warn("{}: copying its log again. {}", leader.replica().name(), e.getMessage());
             return Optional.of(SavedGeneration.NONE);
         }

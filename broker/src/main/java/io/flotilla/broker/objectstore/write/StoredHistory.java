@@ -55,21 +55,21 @@ record StoredHistory(
 
     /** @param ownEndOffset of the leader's manifest */
     static StoredHistory read(ObjectStore store, Origin origin, long ownEndOffset) throws IOException {
-        SavedPartition tiered = unlessCorrupt(store, objects -> Optional.of(new Backups(objects).partition(origin)))
+        SavedPartition tiered = unlessUnreadable(store, objects -> Optional.of(new Backups(objects).partition(origin)))
                 .orElse(SavedPartition.EMPTY);
         Generations generations = new Generations(store, origin);
-        Optional<SavedGeneration> listed = unlessCorrupt(store, objects -> generations.newest());
+        Optional<SavedGeneration> listed = unlessUnreadable(store, objects -> generations.newest());
         List<String> unlisted = listed.isPresent() ? List.of() : generations.objectKeys();
 
         List<RestorePoint> kept = new ArrayList<>();
         if (listed.filter(SavedGeneration::exists).isPresent() || !unlisted.isEmpty()) {
-            unlessCorrupt(store, objects -> generations.superseded())
+            unlessUnreadable(store, objects -> generations.superseded())
                     .ifPresent(old -> kept.add(new RestorePoint(SavedPartition.EMPTY, old, List.of())));
         }
         Set<String> keptKeys = new HashSet<>();
         kept.forEach(old -> old.objects().forEach(object -> keptKeys.add(old.key(object))));
         for (long timeMs : SupersededHistory.times(store, origin)) {
-            unlessCorrupt(store, objects -> Optional.of(SupersededHistory.read(objects, origin, timeMs)))
+            unlessUnreadable(store, objects -> Optional.of(SupersededHistory.read(objects, origin, timeMs)))
                     .ifPresent(history -> {
                         kept.add(history.point());
                         history.keys().forEach(keptKeys::add);
@@ -94,11 +94,16 @@ record StoredHistory(
         return new StoredHistory(origin, tiered, copy, newest, unlisted, kept);
     }
 
-    private static <T> Optional<T> unlessCorrupt(ObjectStore store, StoreCalls.Call<Optional<T>> read)
-            throws IOException {
+    /** A lifecycle rule also archives the lists of a quiet partition. A leader treats those as it does corrupt ones. */
+    static <T> Optional<T> unlessUnreadable(ObjectStore store, StoreCalls.Call<Optional<T>> read) throws IOException {
         try {
             return read.run(store);
         } catch (CorruptObjectException e) {
+            return Optional.empty();
+        } catch (ObjectStoreException e) {
+            if (e.kind() != ObjectStoreException.Kind.ARCHIVED) {
+                throw e;
+            }
             return Optional.empty();
         }
     }
@@ -142,10 +147,16 @@ record StoredHistory(
 
     /** Likewise for the copy. It stays foreign if a leader kept it and then failed to replace it. */
     boolean hasForeignCopy(Leadership leader) {
-        return copy.exists()
-                && (copy.lastUploadTerm() >= leader.term()
-                        || leader.log().backup().hasDivergedFrom(copy.generation())
-                        || kept.stream().map(RestorePoint::copy).anyMatch(copy::equals));
+        // The rebuilt copy lacks archived objects, whose names still tell.
+        boolean hasForeignObject = unlistedKeys.stream()
+                .flatMap(key ->
+                        ObjectName.parse(key.substring(origin.copyPrefix().length())).stream())
+                .anyMatch(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()));
+        return hasForeignObject
+                || (copy.exists()
+                        && (copy.lastUploadTerm() >= leader.term()
+                                || leader.log().backup().hasDivergedFrom(copy.generation())
+                                || kept.stream().map(RestorePoint::copy).anyMatch(copy::equals)));
     }
 
     /** Whether the copy's last object may have lost records to {@link Rewrites}. */

@@ -6,6 +6,7 @@ import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.objectstore.undo.DeletedRange;
 import io.flotilla.broker.objectstore.undo.DeletedRange.Cause;
@@ -17,7 +18,6 @@ import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
@@ -91,11 +91,10 @@ final class UndoWindow implements Job {
     }
 
     private long savedStartOffset(ObjectStore store) throws IOException {
-        try {
-            return new Backups(store).partition(leader.origin()).logStartOffset();
-        } catch (CorruptObjectException e) {
-            return 0;
-        }
+        return StoredHistory.unlessUnreadable(
+                        store, objects -> Optional.of(new Backups(objects).partition(leader.origin())))
+                .map(SavedPartition::logStartOffset)
+                .orElse(0L);
     }
 
     /** Keeps all tiered records, before the manifest forgets them. */
