@@ -1,6 +1,7 @@
 package io.flotilla.s3;
 
 import io.flotilla.log.remote.ObjectStoreException;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,9 @@ final class Deletion {
 
     private static final int NOT_FOUND = 404;
 
+    /** A bucket that refuses all deletions must not get a request for each key. */
+    private static final int MAX_REFUSALS = 16;
+
     private final String bucket;
 
     /** Set once the store has refused DeleteObjects and then deleted the same keys one by one. */
@@ -27,7 +31,7 @@ final class Deletion {
     /** Also throws the SDK's exceptions. */
     void delete(S3Client client, List<String> keys) throws ObjectStoreException {
         if (singleDeletes) {
-            keys.forEach(key -> deleteOne(client, key));
+            deleteEach(client, keys);
             return;
         }
         try {
@@ -37,7 +41,7 @@ final class Deletion {
                 throw answer;
             }
             // Stores have no common code for a request that they lack, so the test is whether single deletes work.
-            keys.forEach(key -> deleteOne(client, key));
+            deleteEach(client, keys);
             ObjectStoreException refusal = S3Errors.translate("delete several objects at once", bucket, answer);
             if (!refusal.isRetriable()) {
                 singleDeletes = true;
@@ -58,6 +62,25 @@ final class Deletion {
             if (!"NoSuchKey".equals(error.code())) {
                 throw S3Errors.translate(error, bucket);
             }
+        }
+    }
+
+    /** A hold on one object does not keep the others. */
+    private void deleteEach(S3Client client, List<String> keys) throws ObjectStoreException {
+        List<ObjectStoreException> refusals = new ArrayList<>();
+        for (int i = 0; i < keys.size() && refusals.size() < MAX_REFUSALS; i++) {
+            try {
+                deleteOne(client, keys.get(i));
+            } catch (S3Exception answer) {
+                ObjectStoreException failure = S3Errors.translate("delete " + keys.get(i), bucket, answer);
+                if (failure.isRetriable()) {
+                    throw failure;
+                }
+                refusals.add(failure);
+            }
+        }
+        if (!refusals.isEmpty()) {
+            throw refusals.get(0);
         }
     }
 

@@ -231,6 +231,13 @@ class S3ObjectStoreTest {
     }
 
     @Test
+    void singleDeletesGoOnAfterARefusedKey() {
+        answerWith(error(501, "NotImplemented"), error(403, "AccessDenied"), DELETED);
+        assertFails(Kind.REFUSED, "root/a", () -> store.delete(List.of("a", "b")));
+        assertThat(requests).extracting(Request::line).endsWith("DELETE /bucket/root/b");
+    }
+
+    @Test
     void aBare404CountsAsDeletedOnlyIfAListingAgrees() throws IOException {
         Answer bare = new Answer(404, "");
         answerWith(bare, bare, bare);

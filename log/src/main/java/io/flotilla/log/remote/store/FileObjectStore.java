@@ -9,7 +9,9 @@ import io.flotilla.log.remote.ObjectStoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -196,10 +198,18 @@ public final class FileObjectStore implements ObjectStore {
     public void delete(List<String> keys) throws ObjectStoreException {
         requireRoot();
         SortedSet<Path> deepestFirst = new TreeSet<Path>().descendingSet();
+        FileSystemException refusal = null;
         try {
             for (String key : keys) {
-                files.delete(pathOf(key));
-                deepestFirst.addAll(parentsOf(key));
+                try {
+                    files.delete(pathOf(key));
+                    deepestFirst.addAll(parentsOf(key));
+                } catch (FileSystemException e) {
+                    if (!isDenial(e)) {
+                        throw e;
+                    }
+                    refusal = e;
+                }
             }
             for (Path directory : deepestFirst) {
                 try {
@@ -212,6 +222,14 @@ public final class FileObjectStore implements ObjectStore {
         } catch (IOException e) {
             throw unavailable("delete", keys.size() + " objects", e);
         }
+        if (refusal != null) {
+            throw new ObjectStoreException(Kind.REFUSED, "The file system refuses a deletion: " + refusal, refusal);
+        }
+    }
+
+    /** The JDK has a type for EACCES, and only the system's message for EPERM, which an immutable file or a WORM share gives. */
+    private static boolean isDenial(FileSystemException e) {
+        return e instanceof AccessDeniedException || "Operation not permitted".equals(e.getReason());
     }
 
     /** The directories between a key's file and the root, innermost first. */

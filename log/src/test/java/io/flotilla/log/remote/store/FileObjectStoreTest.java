@@ -10,6 +10,7 @@ import io.flotilla.log.remote.ObjectStore.Content;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -76,6 +77,24 @@ class FileObjectStoreTest {
         nowMs += Duration.ofDays(1).toMillis();
         assertThat(store.list("", "").objects()).isEmpty();
         assertThat(files.list(ROOT)).isEmpty();
+    }
+
+    @Test
+    void anImmutableFileIsRefusedAndKeepsNoOther() throws IOException {
+        store.put("topic/held", Content.of(BYTES));
+        store.put("topic/other", Content.of(BYTES));
+        files.setFaults((operation, path) -> {
+            if (operation == MemoryFileSystem.Operation.DELETE && path.endsWith("held")) {
+                throw new FileSystemException(path.toString(), null, "Operation not permitted");
+            }
+        });
+
+        assertThatThrownBy(() -> store.delete(List.of("topic/held", "topic/other")))
+                .isInstanceOfSatisfying(ObjectStoreException.class, e -> assertThat(e.kind())
+                        .isEqualTo(ObjectStoreException.Kind.REFUSED));
+        assertThat(store.list("", "").objects())
+                .extracting(ObjectStore.Listed::key)
+                .containsExactly("topic/held");
     }
 
     @Test
