@@ -31,3 +31,4 @@ response
     failedMoves         int32        2+ tag 10005 ignorable   # recent moves to this directory that failed in a row
     moveFailure         string       2+ tag 10006 ignorable   # why the last of them failed
     isBackingOff        bool         2+ tag 10007 ignorable   # the balancer must send no replica here yet
+    keptFreeBytes       int64        2+ = -1 tag 10008 ignorable   # what moves must leave free: the reserve, or the part above the ceiling

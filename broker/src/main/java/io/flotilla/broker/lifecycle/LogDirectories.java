@@ -78,6 +78,7 @@ public final class LogDirectories {
     private final Set<LogDirectory> inUpkeep = ConcurrentHashMap.newKeySet();
 
     private volatile double ceilingShare = 1;
+    private volatile long reserveBytes;
     private volatile Supplier<Cordon> cordon = () -> Cordon.NONE;
 
     /** @param opened at least one */
@@ -376,6 +377,11 @@ public final class LogDirectories {
         ceilingShare = percent / 100.0;
     }
 
+    /** How much of a disk of this size must stay free, so that it neither refuses records nor exceeds the ceiling. */
+    public long keptFreeBytes(long totalBytes) {
+        return Math.max(reserveBytes, (long) (totalBytes * (1 - ceilingShare)));
+    }
+
     /** Sets the source of the current {@code cordoned.log.dirs}. Any thread may call it. */
     public void followCordon(Supplier<Cordon> current) {
         cordon = current;
@@ -412,6 +418,7 @@ public final class LogDirectories {
      * @param minFreeBytes {@code log.dir.min.free.bytes}
      */
     public void startUpkeep(long minFreeBytes, int formatVersion) {
+        reserveBytes = minFreeBytes;
         for (LogDirectory directory : opened) {
             if (inUpkeep.add(directory)) {
                 directory.blocking().execute(() -> {

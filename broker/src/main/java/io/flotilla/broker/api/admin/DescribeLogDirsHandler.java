@@ -65,6 +65,7 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
             if (includeLoad && load != null) {
                 result.isSlow(dir.slow())
                         .device(dir.device())
+                        .keptFreeBytes(dirs.keptFreeBytes(dir.totalBytes()))
                         .bytesPerSecond(load.provenBytesPerSecond())
                         .syncNanos(load.syncNanos())
                         .saturatedPercent((int) (100 * load.saturatedShare()));

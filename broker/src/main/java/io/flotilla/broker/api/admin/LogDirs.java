@@ -18,6 +18,11 @@ public interface LogDirs {
      */
     CompletableFuture<List<LogDir>> describe(Set<PartitionId> partitions);
 
+    /** How much of a disk of this size a move must leave free, in bytes. */
+    default long keptFreeBytes(long totalBytes) {
+        return 0;
+    }
+
     /**
      * One directory.
      *

@@ -78,6 +78,11 @@ final class BrokerLogDirs implements LogDirs {
         return new Placed(future.directory(), new ReplicaSize(future.id(), future.bytes(), lag, true));
     }
 
+    @Override
+    public long keptFreeBytes(long totalBytes) {
+        return replicas.directories().keptFreeBytes(totalBytes);
+    }
+
     private List<LogDir> describe(List<Placed> placed) {
         LogDirectories directories = replicas.directories();
         Map<LogDirectory, List<ReplicaSize>> held = new LinkedHashMap<>();

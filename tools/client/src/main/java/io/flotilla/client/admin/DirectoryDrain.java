@@ -39,24 +39,34 @@ public record DirectoryDrain(KafkaClient client, int broker, String path) {
         }
         List<LogDir> directories = describe();
         LogDir source = source(directories);
-        if (!source.isCordoned()) {
+        if (source.keptFreeBytes() < 0) {
+            throw ClientException.fatal("broker " + broker + " runs a release that ignores cordons; upgrade it first");
+        } else if (!source.isCordoned()) {
             throw ClientException.fatal(("%s is not cordoned, so it would get new replicas; first run"
                             + " `flotilla cluster config set --broker %d cordoned.log.dirs=%1$s`")
                     .formatted(path, broker));
         }
         SortedMap<TopicPartition, Long> sizes = replicas(source, false);
-        Map<String, List<TopicPartition>> moves = assign(sizes, directories);
+        Map<String, List<TopicPartition>> moves = assign(sizes, spareBytes(source, directories));
         if (!moves.isEmpty()) {
             request(moves);
         }
         return sizes.size();
     }
 
-    private Map<String, List<TopicPartition>> assign(Map<TopicPartition, Long> sizes, List<LogDir> directories) {
-        SortedMap<String, Long> free = new TreeMap<>();
-        directories.stream()
-                .filter(directory -> directory.errorCode() == ErrorCode.NONE.code() && !directory.isCordoned())
-                .forEach(directory -> free.put(directory.logDir(), directory.usableBytes()));
+    /** Returns how much each possible target can take. A move within one file system leaves it as full as it was. */
+    static SortedMap<String, Long> spareBytes(LogDir source, List<LogDir> directories) {
+        SortedMap<String, Long> spare = new TreeMap<>();
+        for (LogDir target : directories) {
+            if (target.errorCode() == ErrorCode.NONE.code() && !target.isCordoned()) {
+                boolean isSameDisk = target.device() != 0 && target.device() == source.device();
+                spare.put(target.logDir(), target.usableBytes() - (isSameDisk ? 0 : target.keptFreeBytes()));
+            }
+        }
+        return spare;
+    }
+
+    private Map<String, List<TopicPartition>> assign(Map<TopicPartition, Long> sizes, SortedMap<String, Long> free) {
         List<Map.Entry<TopicPartition, Long>> largestFirst = new ArrayList<>(sizes.entrySet());
         largestFirst.sort(Collections.reverseOrder(Map.Entry.comparingByValue()));
         Map<String, List<TopicPartition>> moves = new TreeMap<>();
@@ -65,7 +75,7 @@ public record DirectoryDrain(KafkaClient client, int broker, String path) {
                     .filter(directory -> directory.getValue() > replica.getValue())
                     .max(Map.Entry.comparingByValue())
                     .orElseThrow(() -> ClientException.fatal(
-                            "broker %d has no directory that is not cordoned and has space for %s (%s); add a disk, or move partitions to other brokers"
+                            "broker %d has no directory that is not cordoned and has space for %s (%s) below its reserve and replica.rebalance.disk.ceiling.percent, so nothing was moved; add a disk, or move partitions to other brokers"
                                     .formatted(broker, replica.getKey(), Amounts.bytes(replica.getValue()))))
                     .getKey();
             free.merge(target, -replica.getValue(), Long::sum);
