@@ -146,6 +146,17 @@ class SeekBackwardTest {
     }
 
     @Test
+    void aLiveSeekByPatternAlsoServesGroupsThatCannotPause() {
+        create("@-ahead", "consumer", 9);
+        create("@-behind", "consumer", 2);
+
+        succeeds("group seek --regex @-.* --live" + BACK);
+
+        assertThat(offsets("@-ahead")).containsExactly(5L);
+        assertThat(offsets("@-behind")).containsExactly(2L);
+    }
+
+    @Test
     void aPatternWithoutAMatchFails() {
         assertThat(run("group seek --regex @" + BACK)).isOne();
         assertThat(cli.err()).contains("no group with offsets matches");

@@ -103,8 +103,9 @@ final class GroupDeleteCommand implements Runnable {
                         || (idleTimes.containsKey(group.id())
                                 && idleTimes.get(group.id()).compareTo(minIdle) >= 0))
                 .toList();
-        // Without its group, a redrive sends old letters again, unless a link brings the group back.
-        Set<String> mirrored = MirroredRedrives.among(client, selected);
+        // Without its group, a redrive sends old letters again, unless a link brings the group back. It is nearly
+        // always idle.
+        Set<String> mirrored = minIdle == null ? MirroredRedrives.among(client, selected) : Set.of();
         List<Listed> matches = selected.stream()
                 .filter(group -> !RedriveGroups.includes(group.id()) || mirrored.contains(group.id()))
                 .toList();

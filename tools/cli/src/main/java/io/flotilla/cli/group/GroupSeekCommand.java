@@ -18,6 +18,7 @@ import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Seek;
+import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.ReturnProgress;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -168,18 +170,30 @@ final class GroupSeekCommand implements Runnable {
 
     private List<Group> matches(KafkaClient client, List<Pattern> patterns) {
         Groups groups = new Groups(client);
+        Set<String> mirrors = new Mirrors(client).topicsWithCopiedGroups();
         List<Group> matches = groups.list().stream()
                 // `mirror return` records there what it wrote, and no application reads with it.
                 .filter(group -> !ReturnProgress.isKeptIn(group.id()))
                 .filter(group -> patterns.stream().anyMatch(pattern -> pattern.matches(group.id())))
                 .flatMap(group -> groups.find(group.id()).stream())
                 .filter(group -> !partitions(client, group).isEmpty())
+                .filter(group -> !leavesToLink(group, mirrors))
                 .toList();
         if (matches.isEmpty()) {
             throw new CommandException(
                     "no group with offsets matches; a pattern must match the whole id, as in 'report-.*'");
         }
         return matches;
+    }
+
+    /** A seek counts as work on this cluster, after which the link would no longer copy the group. */
+    private boolean leavesToLink(Group group, Set<String> mirrors) {
+        boolean isCopied = group.members().isEmpty() && mirrors.containsAll(group.topics());
+        if (isCopied) {
+            err().println("Skipping group " + Escapes.line(group.id())
+                    + ", which reads only mirrors; name it to move it");
+        }
+        return isCopied;
     }
 
     private Group newGroup(String id) {
@@ -243,7 +257,12 @@ final class GroupSeekCommand implements Runnable {
     /** Returns the seek as applied. */
     private Seek apply(KafkaClient client, Seek seek, GroupPause.Wait wait) {
         GroupPause pause = new GroupPause(client, seek.group().id());
-        if (!live && (seek.group().members().isEmpty() || pause.describe().isEmpty())) {
+        boolean isEmpty = seek.group().members().isEmpty();
+        if (backwardOnly && seek.steps().isEmpty()) {
+            return seek;
+        }
+        // A pattern also matches groups that cannot pause, so it pauses only those with members.
+        if (live ? regex && isEmpty : isEmpty || pause.describe().isEmpty()) {
             seek.apply();
             return seek;
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds the {@linkplain RedriveGroups groups of redrives} whose position belongs to a link's source, because all their dead-letter topics
- * are mirrors. Deleting such a group lets the link copy the position. Keeping it would send the source's letters again after a promotion.
+ * are mirrors of a working link. Deleting such a group lets the link copy the position. Keeping it would send the source's letters again after a promotion.
  */
 @NullMarked
 final class MirroredRedrives {
@@ -42,7 +42,8 @@ final class MirroredRedrives {
 
     private static boolean isCopied(Group group, List<MirrorLink> links) {
         Set<String> mirrors = links.stream()
-                .filter(link -> link.groupPattern() != null
+                .filter(link -> link.state().equals("active")
+                        && link.groupPattern() != null
                         && RedriveGroups.withShareGroup(group.id())
                                 .anyMatch(Pattern.compile(link.groupPattern())::matches))
                 .flatMap(link -> link.topics().stream())

@@ -96,6 +96,22 @@ class StandbyQueueTest {
     }
 
     @Test
+    void cleanUpsAndSeeksByPatternLeaveTheCopiedGroupsAlone() throws Exception {
+        redrive(primary, "early", 1);
+        Await.until("the link has copied the redrive", () -> must(standby, "group list")
+                .contains("workers.flotilla-redrive"));
+        must(standby, "topic create own -p 1");
+        must(standby, "group seek local --create consumer --topic own --to-start");
+
+        assertThat(must(standby, "group seek --regex .* --backward-only --to-start"))
+                .contains("group local")
+                .doesNotContain("offsets of group workers");
+        assertThat(must(standby, "group delete --idle 0s")).contains("local").doesNotContain("redrive");
+        must(standby, "mirror pause primary");
+        assertThat(must(standby, "group delete --regex .*")).contains("local").doesNotContain("redrive");
+    }
+
+    @Test
     void thePreviewOfAPromotionNamesAQueueWhoseWorkersStillRun() throws Exception {
         work(primary, AcknowledgeType.ACCEPT, "first");
         Await.until("the link has the topic", () -> must(standby, "topic list").contains("jobs"));

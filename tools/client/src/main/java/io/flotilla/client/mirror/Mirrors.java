@@ -18,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Changes and describes mirror links. Methods throw {@link ClientException} when they fail. For one thread. */
@@ -170,6 +172,19 @@ public final class Mirrors {
             }
             throw e;
         }
+    }
+
+    /** Returns the topics in which links copy the groups' offsets; none if the user may not see the links. */
+    public Set<String> topicsWithCopiedGroups() {
+        if (obstacle().isPresent() || !client.retrying(() -> ClusterRights.mayDescribe(client))) {
+            return Set.of();
+        }
+        return status().links().stream()
+                .filter(link -> link.groupPattern() != null && !link.deleted())
+                .flatMap(link -> link.topics().stream())
+                .filter(topic -> topic.stage() == MirrorStage.MIRRORING || topic.stage() == MirrorStage.DRAINING)
+                .map(MirrorTopic::name)
+                .collect(Collectors.toSet());
     }
 
     private List<DescribeMirrorsResponse.Link> links(DescribeMirrorsResponse response) {
