@@ -49,21 +49,12 @@ class UsageSurveyTest {
         List<Partition> partitions = IntStream.range(0, request.topics() == null ? 5_000 : 0)
                 .mapToObj(index -> new Partition(index, 1, 0, false))
                 .toList();
-        LogDir directory = new LogDir(
-                (short) 0,
-                "/data",
-                List.of(new Topic("t", partitions)),
-                DISK_BYTES,
-                freeBytes,
-                false,
-                false,
-                0,
-                0,
-                0,
-                0,
-                0,
-                "",
-                false);
+        LogDir directory = LogDir.builder()
+                .logDir("/data")
+                .topics(List.of(new Topic("t", partitions)))
+                .totalBytes(DISK_BYTES)
+                .usableBytes(freeBytes)
+                .build();
         return CompletableFuture.completedFuture(
                 new TreeMap<>(Map.of(1, new DescribeLogDirsResponse(0, (short) 0, List.of(directory)))));
     }
