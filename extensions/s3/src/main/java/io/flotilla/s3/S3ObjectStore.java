@@ -105,6 +105,8 @@ final class S3ObjectStore implements ObjectStore {
                 List<Listed> objects = page.contents().stream()
                         .map(object -> new Listed(
                                 object.key().substring(root.length()), object.size(), storageClassOf(object)))
+                        // With versioning, SeaweedFS also returns the key after which it should start.
+                        .filter(object -> after.isEmpty() || !object.key().equals(after))
                         .toList();
                 if (!objects.isEmpty()) {
                     return new Page(objects, Boolean.TRUE.equals(page.isTruncated())).checkedToFollow(after);

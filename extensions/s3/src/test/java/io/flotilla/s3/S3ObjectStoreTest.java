@@ -195,6 +195,12 @@ class S3ObjectStoreTest {
     }
 
     @Test
+    void aListingThatRepeatsItsStartKeyDropsIt() throws IOException {
+        answerWith(page(false, "<Contents><Key>root/a</Key><Size>1</Size></Contents>"));
+        assertThat(store.list("", "a").objects()).isEmpty();
+    }
+
+    @Test
     void aDeletionFailsIfOneKeyDoes() {
         answerWith(new Answer(
                 200, "<DeleteResult><Error><Key>root/b</Key><Code>AccessDenied</Code></Error></DeleteResult>"));
