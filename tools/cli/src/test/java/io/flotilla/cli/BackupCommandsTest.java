@@ -104,6 +104,12 @@ class BackupCommandsTest extends CommandFixture {
                         "orders-0: deleted records below offset 1 stay in 1 object until 2.*can still be undone");
         assertThat(output("backup verify --json")).contains("undo_window").containsPattern("\"complete\": ?false");
 
+        output("topic create scratch -p 1 -c backup.enable=true");
+        awaitCaughtUp();
+        output("topic delete scratch --yes");
+        Await.until("verify names the deleted topic", () -> output("backup verify --json")
+                .contains("scratch"));
+
         output("cluster config set remote.storage.delete.delay.ms=0");
         Await.until(
                 "the erasure is complete", () -> output("backup verify").contains("No object holds a record below"));

@@ -112,7 +112,7 @@ public final class BackupCommand implements Runnable {
                                     Duration.ofNanos(System.nanoTime() - start),
                                     fraction,
                                     Amounts.bytes(bytes) + " checked"))
-                    .run(!backup.limited());
+                    .run(!backup.limited(), topic == null ? backup.unsavedWithObjects() : List.of());
         }
     }
 

@@ -38,10 +38,13 @@ final class ErasureOutput {
         }
         report.remnants().forEach(remnant -> out.println(Escapes.line(describe(remnant))));
         if (!report.unchecked().isEmpty()) {
-            err.println("Could not check for deleted records in "
-                    + Amounts.count(report.unchecked().size(), "partition")
-                    + ", such as " + report.unchecked().get(0)
-                    + ": the leader is unavailable, or runs an older release");
+            err.println(
+                    "Could not check for deleted records in "
+                            + Escapes.line(report.unchecked().get(0))
+                            + (report.unchecked().size() > 1
+                                    ? " and " + (report.unchecked().size() - 1) + " more"
+                                    : "")
+                            + ": the leader is unavailable or runs an older release, or the store keeps a topic that is no longer saved");
         }
     }
 

@@ -37,8 +37,8 @@ public final class BackupVerification {
         this.partitions = topics.stream().mapToInt(TopicBackup::partitions).sum();
     }
 
-    /** Checks each partition as far as it was saved when its turn came. The cluster's state needs DESCRIBE on the cluster. */
-    public Result run(boolean withState) {
+    /** Checks each partition as far as it was saved when its turn came. The cluster's state needs DESCRIBE on the cluster. The erasure report lists {@code unsaved} as unchecked. */
+    public Result run(boolean withState, List<String> unsaved) {
         if (withState) {
             problems.addAll(call(VerifyBackupRequest.builder().build()).problems());
         }
@@ -48,7 +48,8 @@ public final class BackupVerification {
                 finished++;
             }
         }
-        return new Result(withState, partitions, bytes, List.copyOf(problems), ErasureReport.read(client, topics));
+        return new Result(
+                withState, partitions, bytes, List.copyOf(problems), ErasureReport.read(client, topics, unsaved));
     }
 
     private void verify(TopicBackup topic, int partition) {

@@ -16,9 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param topics the worst first, then by name
  * @param undoable the deletions that a restore can still undo, by topic and cause
  * @param advice what an operator should know, although the backup works
+ * @param stopped the partitions whose old backup stays in the store, but gets no new records
  */
 public record ClusterBackup(
         boolean hasStore,
@@ -42,7 +45,8 @@ public record ClusterBackup(
         List<TopicBackup> topics,
         List<Deletion> undoable,
         List<String> brokerProblems,
-        List<String> advice) {
+        List<String> advice,
+        List<String> stopped) {
     public static final String NO_STORE =
             "Nothing is saved, because this cluster has no object store. Set remote.log.storage.system.enable=true and"
                     + " remote.storage.url on every broker.";
@@ -81,7 +85,12 @@ public record ClusterBackup(
                 merge(leader.topics(), answers),
                 mergeUndoable(answers),
                 problems,
-                advice(survey));
+                advice(survey),
+                answers.stream()
+                        .flatMap(answer -> answer.alerts().stream())
+                        .filter(alert -> alert.kind().equals("BACKUP_STOPPED"))
+                        .map(DescribeBackupResponse.Alert::partition)
+                        .toList());
     }
 
     /** One line for each broker, although each of its partitions may report. */
@@ -155,6 +164,16 @@ public record ClusterBackup(
 
     public List<TopicBackup> savedTopics() {
         return topics.stream().filter(TopicBackup::enabled).toList();
+    }
+
+    /** The topics and partitions that are deleted or no longer saved, but still have objects in the store. */
+    public List<String> unsavedWithObjects() {
+        Set<String> saved = savedTopics().stream().map(TopicBackup::name).collect(Collectors.toSet());
+        return Stream.concat(
+                        undoable.stream().map(Deletion::topic).filter(topic -> !saved.contains(topic)),
+                        stopped.stream())
+                .distinct()
+                .toList();
     }
 
     /** Whether the store has every change of what is saved at all. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The objects that still hold records below their partitions' log starts, as the leaders report them.
  *
  * @param hasDeletions whether any checked partition has a log start above 0
- * @param unchecked the partitions whose leader is down, cannot list the store, or runs a release without this check
+ * @param unchecked the partitions whose leader is down, cannot list the store, or runs a release without this check, and what is no longer saved
  */
 public record ErasureReport(boolean hasDeletions, List<Remnant> remnants, List<String> unchecked) {
     /**
@@ -39,11 +39,15 @@ public record ErasureReport(boolean hasDeletions, List<Remnant> remnants, List<S
             String key,
             @Nullable Instant until) {}
 
-    /** Asks each partition's leader once. A failure leaves the partition unchecked. */
-    public static ErasureReport read(KafkaClient client, List<TopicBackup> topics) {
+    /**
+     * Asks each partition's leader once. A failure leaves the partition unchecked.
+     *
+     * @param unsaved see {@link ClusterBackup#unsavedWithObjects}
+     */
+    public static ErasureReport read(KafkaClient client, List<TopicBackup> topics, List<String> unsaved) {
         boolean hasDeletions = false;
         List<Remnant> remnants = new ArrayList<>();
-        List<String> unchecked = new ArrayList<>();
+        List<String> unchecked = new ArrayList<>(unsaved);
         Set<Integer> silent = new HashSet<>();
         for (TopicBackup topic : topics) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
