@@ -4,8 +4,11 @@ import io.flotilla.log.fs.PinnedFiles;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.ErasedCopy;
 import io.flotilla.log.remote.format.PreparedObject;
 import io.flotilla.log.segment.Segment;
 import java.io.IOException;
@@ -101,9 +104,17 @@ public final class LogBackup {
      * @param limitOffset the object ends here at the latest; the end of a batch
      * @param term the leader's term
      * @param nonce a random number
+     * @param erases whether to leave out the records below the copy's start, which a batch on disk may still have
      */
     public Upload nextUpload(
-            Generation copy, long limitOffset, Origin origin, int term, long nonce, int maxBytes, long nowMs) {
+            Generation copy,
+            long limitOffset,
+            Origin origin,
+            int term,
+            long nonce,
+            int maxBytes,
+            long nowMs,
+            boolean erases) {
         LogTiering tiering = log.tiering();
         long from = copy.endOffset();
         long segmentsEnd = log.state().endOffsetOf(tiering.segmentOf(from) + MAX_SEGMENTS - 1);
@@ -113,31 +124,43 @@ public final class LogBackup {
         BooleanSupplier swapped = log.compaction().watchSwaps();
         long purged = purgedOffset();
         long cleaned = cleanedOffset();
-        return objects -> put(objects, plan, swapped).map(stored -> {
-            List<EpochStart> epochs = stored.epochs();
-            return copy.plus(stored.object(), epochs.get(epochs.size() - 1).epoch(), purged, cleaned);
-        });
+        long eraseBelow = erases ? copy.startOffset() : 0;
+        return objects -> put(objects, plan, swapped, eraseBelow)
+                .map(stored -> copy.plus(stored.object(), stored.lastEpoch(), purged, cleaned));
     }
 
+    private record Stored(RemoteObject object, int lastEpoch) {}
+
     /** The files are pinned, so that a slow upload outlasts any number of compactions. */
-    private Optional<PreparedObject> put(ObjectStore objects, PlannedUpload plan, BooleanSupplier swapped)
+    private Optional<Stored> put(ObjectStore objects, PlannedUpload plan, BooleanSupplier swapped, long eraseBelow)
             throws IOException {
-        PreparedObject prepared;
+        Stored stored;
         byte[] bytes;
         try (PinnedFiles files = new PinnedFiles(store.fileSystem())) {
-            prepared = prepare(plan, files, swapped);
+            PreparedObject prepared = prepare(plan, files, swapped);
             if (prepared == null) {
                 return Optional.empty();
-            } else if (files.replacesOpenFiles()) {
-                objects.put(prepared.object().copyKey(), prepared);
-                return Optional.of(prepared);
             }
-            try (InputStream in = prepared.open()) {
+            RemoteObject object = prepared.object();
+            ObjectStore.Content content = prepared;
+            if (object.baseOffset() < eraseBelow) {
+                ErasedCopy erased = new ErasedCopy(prepared, eraseBelow);
+                object = erased.toObject(
+                        object.origin(), object.term(), ObjectName.erasedNonce((int) object.nonce(), eraseBelow));
+                content = erased;
+            }
+            List<EpochStart> epochs = prepared.epochs();
+            stored = new Stored(object, epochs.get(epochs.size() - 1).epoch());
+            if (files.replacesOpenFiles()) {
+                objects.put(object.copyKey(), content);
+                return Optional.of(stored);
+            }
+            try (InputStream in = content.open()) {
                 bytes = in.readAllBytes();
             }
         }
-        objects.put(prepared.object().copyKey(), ObjectStore.Content.of(bytes));
-        return Optional.of(prepared);
+        objects.put(stored.object().copyKey(), ObjectStore.Content.of(bytes));
+        return Optional.of(stored);
     }
 
     private static @Nullable PreparedObject prepare(PlannedUpload plan, PinnedFiles files, BooleanSupplier swapped)

@@ -46,7 +46,9 @@ class LogBackupTest extends TransactionalLog {
     }
 
     private LogBackup.Upload plan(Generation copy, int objectBytes) {
-        return fixture.log.backup().nextUpload(copy, Long.MAX_VALUE, ORIGIN, 1, ++nonce, objectBytes, fixture.now);
+        return fixture.log
+                .backup()
+                .nextUpload(copy, Long.MAX_VALUE, ORIGIN, 1, ++nonce, objectBytes, fixture.now, false);
     }
 
     private Generation extend(Generation from, long toOffset, int objectBytes) throws IOException {

@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.undo.DeletedRange;
 import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.ObjectStore.StorageClass;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.segment.SegmentFiles;
@@ -28,6 +30,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Trimmed records leave the store, also from objects with live records, and not before their time. */
@@ -112,6 +115,67 @@ class ErasureTest {
         log.store.inspect(objects -> new RestorePoints(objects)
                 .read(new RestorePoints(objects).saved(origin), batch -> counts.add(batch.recordCount())));
         assertThat(counts).containsExactly(4, 4);
+    }
+
+    @Test
+    void aNewGenerationUploadsNoTrimmedRecordOfItsFirstBatch() {
+        SavedLog log = new SavedLog(COPIED, Map.of());
+        log.write(2, 4);
+        log.trim(2);
+        log.cluster.run(ERASURE_MS);
+        List<String> holders = new ArrayList<>();
+        log.store.afterPut(key -> holders.addAll(log.holders(0)));
+
+        log.store.expire(log.holders(2)::contains);
+        log.cluster.run(2 * ERASURE_MS);
+
+        assertThat(holders).isEmpty();
+        assertThat(log.savedOffsets()).containsExactly(2L, 3L, 4L, 5L, 6L, 7L);
+    }
+
+    @Test
+    void aGenerationThatBeginsErasedStillKeepsItsPredecessorForUndoingCompaction() {
+        SavedLog log = new SavedLog(COPIED, WITH_UNDO);
+        log.configure(Map.of("cleanup.policy", "compact,delete", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+        log.write(3, 4);
+        log.trim(2);
+        log.cluster.runUntil(() -> log.leader().log().backup().isCompactedFrom(2));
+        RemoteObject first = log.saved().objects().get(0);
+
+        log.store.expire(log.holders(11)::contains);
+        log.cluster.runUntil(() -> log.saved().objects().get(0).uploadedMs() > first.uploadedMs());
+
+        assertThat(log.store
+                        .inspect(objects -> UndoList.read(objects, log.origin))
+                        .ranges())
+                .extracting(DeletedRange::cause)
+                .contains(DeletedRange.Cause.COMPACTION);
+    }
+
+    @ParameterizedTest(name = "{0}, emptied={1}")
+    @CsvSource({TIERED + ", true", COPIED + ", true", TIERED + ", false", COPIED + ", false"})
+    void anArchivedUndoListStopsNoBackup(String setting, boolean emptied) {
+        SavedLog log = new SavedLog(setting, WITH_UNDO);
+        log.write(3, 2);
+        log.trim(2);
+        log.cluster.run(emptied ? DELAY_MS + 5_000 : 1_000);
+        String folder = UndoList.folder(log.origin);
+        log.store
+                .bucket()
+                .transition(
+                        List.copyOf(
+                                log.store.objects().subMap(folder, folder + "~").keySet()),
+                        StorageClass.ARCHIVED);
+        if (emptied) {
+            log.restart(log.snapshot());
+        }
+
+        log.trim(4);
+        log.write(1, 2);
+        log.cluster.run(1_000);
+
+        assertThat(log.savedOffsets()).containsExactly(4L, 5L, 6L, 7L);
+        assertThat(log.holders(2)).as("the trim can be undone").isNotEmpty();
     }
 
     @Test

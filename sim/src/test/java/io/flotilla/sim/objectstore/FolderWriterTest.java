@@ -9,6 +9,7 @@ import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.broker.objectstore.backup.ListWriter;
 import io.flotilla.broker.objectstore.backup.Listings;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.remote.Manifest;
@@ -22,6 +23,7 @@ import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.Trace;
 import io.flotilla.wire.message.SavedCluster;
+import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.SavedTopic;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -227,6 +229,17 @@ class FolderWriterTest {
         assertThat(catalog.problems()).singleElement().asString().contains("is archived");
         assertThat(new Folders(store).intactRevision(Backups.topicFolder("cluster", ORIGIN.topicId()), ""))
                 .isEmpty();
+    }
+
+    @Test
+    void archivedOffsetsStopNoSaveButStillFailARestore() throws IOException {
+        String folder = "cluster/-offsets/topic.0/";
+        OffsetFolders.save(
+                store, writer, folder, Revision.ONLY, SavedOffsets.builder().build());
+        bucket.transition(store.objects().keySet(), StorageClass.ARCHIVED);
+
+        assertThat(OffsetFolders.read(store, writer, folder)).isEmpty();
+        assertThatThrownBy(() -> OffsetFolders.readAll(store, "cluster")).hasMessageContaining("is archived");
     }
 
     @Test

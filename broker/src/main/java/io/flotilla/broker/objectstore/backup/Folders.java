@@ -244,7 +244,7 @@ public final class Folders {
         if (object.size() < HEADER_BYTES || object.size() > MAX_BYTES) {
             throw new CorruptObjectException(key, "has " + object.size() + " bytes");
         }
-        ByteBuf in = Unpooled.wrappedBuffer(store.get(key, 0, (int) object.size()));
+        ByteBuf in = Unpooled.wrappedBuffer(get(object));
         if (in.readableBytes() < HEADER_BYTES || in.readInt() != MAGIC || in.readInt() != crcOf(in)) {
             throw new CorruptObjectException(key, "fails its CRC");
         }
@@ -262,6 +262,18 @@ public final class Folders {
             return reader.apply(in, older);
         } catch (RuntimeException e) {
             throw new CorruptObjectException(key, "is malformed: " + e.getMessage());
+        }
+    }
+
+    /** Nothing saves an emptied list again, so a lifecycle rule will archive it. Its size tells all that it holds. */
+    private ByteBuffer get(Listed object) throws ObjectStoreException {
+        try {
+            return store.get(object.key(), 0, (int) object.size());
+        } catch (ObjectStoreException e) {
+            if (e.kind() == ObjectStoreException.Kind.ARCHIVED && object.size() == HEADER_BYTES) {
+                return ByteBuffer.wrap(encode(empty -> {}));
+            }
+            throw e;
         }
     }
 

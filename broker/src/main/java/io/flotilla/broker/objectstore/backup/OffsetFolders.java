@@ -50,7 +50,7 @@ public final class OffsetFolders {
         writer.save(store, prefix, revision, Folders.encodeMessage(offsets));
     }
 
-    /** The offsets in one folder, from the writer's last save on; none if they are corrupt, so that the next save can replace them. */
+    /** The offsets in one folder, from the writer's last save on; none if they are corrupt or archived, so that the next save can replace them. */
     public static List<SavedOffsets.Offset> read(ObjectStore store, FolderWriter writer, String prefix)
             throws ObjectStoreException {
         List<Listed> revisions = Listings.current(store, prefix, store.list(prefix, writer.lastSaveStart(prefix)));
@@ -59,6 +59,11 @@ public final class OffsetFolders {
                     ? List.of()
                     : readOrNewer(store, revisions.get(revisions.size() - 1)).offsets();
         } catch (CorruptObjectException e) {
+            return List.of();
+        } catch (ObjectStoreException e) {
+            if (e.kind() != ObjectStoreException.Kind.ARCHIVED) {
+                throw e;
+            }
             return List.of();
         }
     }

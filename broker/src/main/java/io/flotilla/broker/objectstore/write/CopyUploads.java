@@ -177,7 +177,8 @@ final class CopyUploads implements Job {
                         leader.term(),
                         nonces.nextLong(),
                         services.settings().objectBytes(),
-                        nowMs());
+                        nowMs(),
+                        Rewrites.areAllowed(leader, services));
         return copy.call(upload::run)
                 .exceptionally(failure -> explain(draft, failure))
                 .thenAccept(longer -> longer.ifPresentOrElse(this::uploaded, () -> pause(1)));

@@ -85,11 +85,11 @@ final class Rewrites implements Job {
                 && services.elapsedMs() >= dueMs
                 && !awaitsSave()
                 && slots.running() < Merges.MAX_RUNNING
-                && isAllowed()
+                && areAllowed(leader, services)
                 && subject.mayMerge();
     }
 
-    private boolean isAllowed() {
+    static boolean areAllowed(Leadership leader, TierServices services) {
         return services.allows(FormatGate.MERGED_OBJECTS) && !leader.replica().isCleanupPaused();
     }
 
@@ -100,7 +100,7 @@ final class Rewrites implements Job {
 
     /** Why the object that straddles the log start will not be rewritten, as far as the leader knows. */
     Optional<Reason> obstacle() {
-        return isAllowed() && subject.acceptsUploads()
+        return areAllowed(leader, services) && subject.acceptsUploads()
                 ? Optional.ofNullable(obstacle)
                 : Optional.of(Reason.REWRITES_OFF);
     }

@@ -3,6 +3,7 @@ package io.flotilla.broker.objectstore.write;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.broker.objectstore.backup.Revision;
@@ -16,6 +17,7 @@ import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.format.FormatGate;
@@ -69,7 +71,7 @@ final class UndoWindow implements Job {
         Generation kept = next.generation();
         long startOffset = next.exists() ? kept.startOffset() : leader.log().logStartOffset();
         List<RemoteObject> rest = saved.from(startOffset).objects();
-        boolean isReplaced = !rest.isEmpty() && !kept.objects().contains(rest.get(0)) && !kept.isErased();
+        boolean isReplaced = !rest.isEmpty() && !kept.objects().contains(rest.get(0)) && !isRewrite(kept, rest.get(0));
         if (!next.exists() && !settings().enabled()) {
             return keep(DeletedRange.of(nowMs(), Cause.SWITCHED_OFF, saved, saved.endOffset()));
         }
@@ -77,6 +79,11 @@ final class UndoWindow implements Job {
                 .thenCompose(nothing -> isReplaced && leader.log().backup().isCompactedFrom(startOffset)
                         ? keep(DeletedRange.of(nowMs(), Cause.COMPACTION, saved.from(startOffset), saved.endOffset()))
                         : completedFuture(null));
+    }
+
+    /** A new generation may also begin with an erased object, but only a rewrite keeps the time of its source's upload. */
+    private static boolean isRewrite(Generation next, RemoteObject first) {
+        return next.isErased() && next.objects().get(0).uploadedMs() == first.uploadedMs();
     }
 
     /** Keeps the tiered records that the log start has passed. */
@@ -193,7 +200,19 @@ final class UndoWindow implements Job {
     }
 
     CompletableFuture<UndoList> read() {
-        return call(store -> UndoList.read(store, leader.origin())).thenApply(found -> list = found);
+        return call(store -> UndoList.read(store, leader.origin()))
+                .thenApply(found -> list = found)
+                .exceptionallyCompose(this::replaceArchived);
+    }
+
+    /** A lifecycle rule archives only old objects, so the list in memory is at least as new. */
+    private CompletableFuture<UndoList> replaceArchived(Throwable failure) {
+        UndoList known = list;
+        return known != null
+                        && Futures.cause(failure) instanceof ObjectStoreException e
+                        && e.kind() == ObjectStoreException.Kind.ARCHIVED
+                ? save(known).thenApply(saved -> known)
+                : CompletableFuture.failedFuture(failure);
     }
 
     private CompletableFuture<Void> save(UndoList next) {

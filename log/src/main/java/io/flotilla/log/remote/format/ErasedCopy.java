@@ -3,7 +3,6 @@ package io.flotilla.log.remote.format;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.record.BatchCursor;
@@ -20,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A copy of an object without the records below an offset. Their batches keep only their headers, as after compaction. So the copy has
@@ -28,7 +28,14 @@ import java.util.List;
  * <p>It reads the source once to build the index, and again during the upload, so it holds only one request's bytes. Blocks.
  */
 public final class ErasedCopy implements ObjectStore.Content {
-    private final ObjectReader reader;
+    /** One pass over the source. */
+    private interface Pass {
+        /** Reads the next blocks, and checks them. */
+        ByteBuffer read(List<Block> blocks) throws IOException;
+    }
+
+    private final Supplier<Pass> passes;
+    private final String sourceKey;
     private final RemoteObject source;
     private final List<Block> sourceBlocks;
     private final long startOffset;
@@ -40,10 +47,42 @@ public final class ErasedCopy implements ObjectStore.Content {
      * @param target the partition under whose prefix the copy goes
      * @throws CorruptObjectException if the source fails a check, or the batch around the offset is unreadable
      */
-    public ErasedCopy(ObjectReader reader, RemoteObject source, long startOffset, Origin target)
-            throws ObjectStoreException, CorruptObjectException {
-        ObjectIndex old = reader.index(source);
-        this.reader = reader;
+    public ErasedCopy(ObjectReader reader, RemoteObject source, long startOffset, Origin target) throws IOException {
+        this(
+                () -> blocks -> reader.blocks(source, blocks),
+                reader.key(source),
+                source,
+                reader.index(source),
+                startOffset,
+                target);
+    }
+
+    /** Erases an object before its upload, so that the store never gets the records. The source's files must be pinned. */
+    public ErasedCopy(PreparedObject source, long startOffset) throws IOException {
+        this(
+                () -> passOver(source.open()),
+                source.object().copyKey(),
+                source.object(),
+                source.index(),
+                startOffset,
+                source.object().origin());
+    }
+
+    private static Pass passOver(InputStream in) {
+        return blocks -> ByteBuffer.wrap(
+                in.readNBytes(blocks.stream().mapToInt(Block::length).sum()));
+    }
+
+    private ErasedCopy(
+            Supplier<Pass> passes,
+            String sourceKey,
+            RemoteObject source,
+            ObjectIndex old,
+            long startOffset,
+            Origin target)
+            throws IOException {
+        this.passes = passes;
+        this.sourceKey = sourceKey;
         this.source = source;
         this.sourceBlocks = old.blocks();
         this.startOffset = startOffset;
@@ -74,7 +113,7 @@ public final class ErasedCopy implements ObjectStore.Content {
         };
     }
 
-    private List<Block> measure() throws ObjectStoreException, CorruptObjectException {
+    private List<Block> measure() throws IOException {
         List<Block> measured = new ArrayList<>();
         Blocks blocks = new Blocks();
         long position = 0;
@@ -90,6 +129,8 @@ public final class ErasedCopy implements ObjectStore.Content {
 
     /** Produces the copy's blocks in order. */
     private final class Blocks {
+        private final Pass pass = passes.get();
+
         /** The unused rest of the last request, which begins with block {@link #number}. */
         private ByteBuffer fetched = ByteBuffer.allocate(0);
 
@@ -99,7 +140,7 @@ public final class ErasedCopy implements ObjectStore.Content {
             return number < sourceBlocks.size();
         }
 
-        ByteBuffer next() throws ObjectStoreException, CorruptObjectException {
+        ByteBuffer next() throws IOException {
             Block block = sourceBlocks.get(number);
             if (!fetched.hasRemaining()) {
                 int end = number + 1;
@@ -107,7 +148,7 @@ public final class ErasedCopy implements ObjectStore.Content {
                         && sourceBlocks.get(end).endPosition() - block.position() <= ObjectScan.REQUEST_BYTES) {
                     end++;
                 }
-                fetched = reader.blocks(source, sourceBlocks.subList(number, end));
+                fetched = pass.read(sourceBlocks.subList(number, end));
             }
             ByteBuffer bytes = fetched.slice(fetched.position(), block.length());
             fetched.position(fetched.position() + block.length());
@@ -124,7 +165,7 @@ public final class ErasedCopy implements ObjectStore.Content {
                 erase(cursor.batch(), out);
             }
         } catch (InvalidBatchException e) {
-            throw new CorruptObjectException(reader.key(source), "has an unreadable batch: " + e.getMessage());
+            throw new CorruptObjectException(sourceKey, "has an unreadable batch: " + e.getMessage());
         }
         return out.nioBuffer();
     }

@@ -49,6 +49,10 @@ public final class PreparedObject implements ObjectStore.Content {
         return object;
     }
 
+    ObjectIndex index() {
+        return index;
+    }
+
     /** Where each leader epoch of its records starts, oldest first. */
     public List<EpochStart> epochs() {
         return index.epochs();
