@@ -14,6 +14,7 @@ import io.flotilla.log.remote.format.ObjectReader;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.BatchCursor;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -143,7 +144,7 @@ final class MergeRecovery implements Job {
 
     /** Returns nothing if the cover lacks the run's batches. Blocks. */
     private Optional<RemoteObject> put(ObjectStore store, Cover cover, List<RemoteObject> run, long nonce)
-            throws ObjectStoreException {
+            throws IOException {
         leader.requireCurrent();
         if (run.size() == 1 && !run.get(0).isPlaceholder() && run.get(0).name().covers(cover.name())) {
             return putRewrite(store, cover, run.get(0), nonce);
@@ -173,7 +174,7 @@ final class MergeRecovery implements Job {
 
     /** Copies the {@linkplain Rewrites rewrite} of a missing object. It has that object's timestamps, and may be of any size. Blocks. */
     private Optional<RemoteObject> putRewrite(ObjectStore store, Cover cover, RemoteObject missing, long nonce)
-            throws ObjectStoreException {
+            throws IOException {
         ObjectReader reader = new ObjectReader(store);
         try {
             RemoteObject source = reader.index(cover.origin(), cover.name(), cover.size())
