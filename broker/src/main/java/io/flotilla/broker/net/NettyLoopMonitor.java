@@ -9,6 +9,7 @@ import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.metrics.Timing;
+import io.flotilla.broker.net.ProcessPauses.Pause;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ThreadProperties;
 import java.lang.management.ManagementFactory;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Measures how long work waits for each event loop, in its task queue or for a client's turn. Logs only delays of the task queue, because
- * those also hold up Raft. Has its own thread, so it also reports a loop that never returns.
+ * those also hold up Raft. Has its own thread, so it also reports a loop that never returns, and a pause of the whole process.
  */
 @NullMarked
 final class NettyLoopMonitor implements AutoCloseable {
@@ -48,6 +50,8 @@ final class NettyLoopMonitor implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flotilla-monitor", true));
     private final List<Watch> watches = new ArrayList<>();
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
+    private final ProcessPauses pauses =
+            new ProcessPauses(PERIOD_MS, INFO_MS, System::nanoTime, ProcessPauses.collectorsOfThisJvm());
     private final Timing delays;
     private final Counter longPasses;
 
@@ -62,7 +66,23 @@ final class NettyLoopMonitor implements AutoCloseable {
                 "The most CPU time that one pass of an event loop has taken",
                 "loop",
                 this::longestPassSeconds);
-        thread.scheduleWithFixedDelay(() -> watches.forEach(Watch::poll), 0, PERIOD_MS, MILLISECONDS);
+        thread.scheduleWithFixedDelay(this::poll, 0, PERIOD_MS, MILLISECONDS);
+    }
+
+    private void poll() {
+        Optional<Pause> pause = pauses.poll();
+        pause.ifPresent(NettyLoopMonitor::report);
+        long pausedNanos = pause.map(Pause::nanos).orElse(0L);
+        watches.forEach(watch -> watch.poll(pausedNanos));
+    }
+
+    /** Needs no throttle, because each line stands for a pause. */
+    private static void report(Pause pause) {
+        (pause.ms() >= WARN_MS ? LOG.atWarn() : LOG.atInfo())
+                .log(
+                        "Event loops stood still, because the whole process paused for {} ms. {}",
+                        pause.ms(),
+                        pause.cause());
     }
 
     private Map<String, Double> longestPassSeconds() {
@@ -102,6 +122,9 @@ final class NettyLoopMonitor implements AutoCloseable {
         /** -1 until the probe has run. */
         volatile long delayNanos = -1;
 
+        /** The pauses of the process since it was posted. */
+        long pausedNanos;
+
         int polls;
         String stack = "unknown, because the whole process paused";
 
@@ -130,14 +153,15 @@ final class NettyLoopMonitor implements AutoCloseable {
             this.loopThread = loop.threadProperties();
         }
 
-        void poll() {
+        void poll(long pausedNanos) {
             longPasses.add(loop.passes().takeLongPasses());
             if (probe != null) {
+                probe.pausedNanos += pausedNanos;
                 if (probe.delayNanos < 0) {
                     stillWaits(probe);
                     return;
                 }
-                delays.observe(Math.max(probe.delayNanos, probe.turnWaitNanos));
+                delays.observe(Math.max(probe.pausedNanos, Math.max(probe.delayNanos, probe.turnWaitNanos)));
                 report(probe);
             }
             probe = new Probe(cpuNanos(), loop.turns());
@@ -163,7 +187,7 @@ final class NettyLoopMonitor implements AutoCloseable {
 
         private void report(Probe done) {
             long delayMs = NANOSECONDS.toMillis(done.delayNanos);
-            if (delayMs < INFO_MS) {
+            if (NANOSECONDS.toMillis(done.delayNanos - done.pausedNanos) < INFO_MS) {
                 return;
             }
             boolean warn = delayMs >= WARN_MS;
