@@ -15,6 +15,9 @@ final class TrafficHistory {
     /** Rates over a shorter time are mostly noise. */
     private static final long MIN_INTERVAL_MS = 900;
 
+    /** A longer interval means that nobody looked. A line across it would show traffic that was never measured. */
+    private static final long MAX_INTERVAL_MS = 20_000;
+
     private static final double MILLIS_PER_SECOND = 1e3;
 
     private final Deque<Point> points = new ArrayDeque<>();
@@ -28,14 +31,20 @@ final class TrafficHistory {
             return;
         }
         points.removeIf(point -> point.timeMs() < nowMs - WINDOW_MS || point.timeMs() >= nowMs);
-        if (last != null && nowMs - lastMs < WINDOW_MS) {
+        if (nowMs - lastMs > MAX_INTERVAL_MS) {
+            if (!points.isEmpty()) {
+                points.add(new Point(
+                        nowMs,
+                        String.format(Locale.ROOT, "[%.1f,null,null,null,null,null]", nowMs / MILLIS_PER_SECOND)));
+            }
+        } else if (last != null) {
             reading.since(last).ifPresent(rates -> points.add(new Point(nowMs, json(nowMs, rates))));
         }
         last = reading;
         lastMs = nowMs;
     }
 
-    /** Returns rows of Unix seconds, produced and fetched bytes/s, records/s, and the median and 99th percentile of commits in ms. */
+    /** Returns rows of Unix seconds, produced and fetched bytes/s, records/s, and the median and 99th percentile of commits in ms. Null is a gap. */
     synchronized String json() {
         return points.stream().map(Point::json).collect(Collectors.joining(",", "[", "]"));
     }
