@@ -241,8 +241,10 @@ final class PeerLink implements ConnectionHandler {
             broken = false;
             LOG.info("The process of {} is gone: nothing listens there", name());
             listener.disconnected(nodeId, true);
-        } else if (why.cause() != Closed.Cause.LOCAL) {
+        } else if (why.cause() == Closed.Cause.REMOTE) {
             route.complain("No link to " + name() + ": " + why.detail());
+        } else if (why.cause() != Closed.Cause.LOCAL) {
+            route.complainOfSilence("No link to " + name() + ": " + why.detail());
         }
         if (route.failOver()) {
             // A refusal at another address says nothing about the process that this link led to.
@@ -307,7 +309,7 @@ final class PeerLink implements ConnectionHandler {
             route.dialer().announcement().answered(nodeId, duplicate);
         }
         if (failure != null) {
-            route.complain("Closing the link to " + name() + ": no answer to the handshake");
+            route.complainOfSilence("Closing the link to " + name() + ": no answer to the handshake");
             connection.close();
         } else if (answer.errorCode() != ErrorCode.NONE.code()) {
             backoff.skipToMax();

@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Chooses the address that a link dials: the configured one, or one that the peer has {@linkplain VoterAnnouncement announced}. A process
@@ -34,6 +35,7 @@ final class PeerRoute {
     private long claimant;
 
     private int yields;
+    private boolean hasBeenUp;
 
     /** The last logged failure at the configured address, and at any other. */
     private String configuredFailure = "";
@@ -94,6 +96,7 @@ final class PeerRoute {
     }
 
     void established() {
+        hasBeenUp = true;
         configuredFailure = "";
         announcedFailure = "";
         LOG.info("Link to {} is up", current.name());
@@ -107,8 +110,17 @@ final class PeerRoute {
 
     /** Logs a failure once, however often it repeats. */
     void complain(String failure) {
+        complain(Level.WARN, failure);
+    }
+
+    /** The same for a peer that does not answer at all. If the link has been up, the peer's loss has its own warning. */
+    void complainOfSilence(String failure) {
+        complain(hasBeenUp ? Level.INFO : Level.WARN, failure);
+    }
+
+    private void complain(Level level, String failure) {
         if (!failure.equals(hasMoved() ? announcedFailure : configuredFailure)) {
-            LOG.warn("{}", failure);
+            LOG.atLevel(level).log("{}", failure);
         }
         if (hasMoved()) {
             announcedFailure = failure;

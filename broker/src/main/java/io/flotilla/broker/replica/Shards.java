@@ -17,6 +17,7 @@ import io.flotilla.broker.objectstore.read.StoreHealth;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.replica.produce.BatchWorkers;
 import io.flotilla.broker.replica.produce.ProducerLimit;
+import io.flotilla.broker.replica.report.PeerLog;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.loop.TaskBatch;
@@ -68,7 +69,9 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final Clock clock;
     private final long heartbeatMs;
     private final EventLoop monitorLoop;
+    private final long timeoutMs;
     private final NodeMonitor monitor;
+    private final PeerLog peerLog;
     private final PeriodicTask heartbeats;
     private final List<Shard> shards = new ArrayList<>();
     private final PartitionLoops partitionLoops;
@@ -130,6 +133,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         this.logBursts = new LogBursts(clock);
         this.remoteReads = remoteReads;
         this.heartbeatMs = heartbeatMs;
+        this.timeoutMs = timeoutMs;
+        this.peerLog = new PeerLog(LOG, leaders::leadershipsLeft);
         incarnations.put(nodeId, incarnation);
         this.monitorLoop = scheduler.loop(0);
         this.heartbeats = PeriodicTask.every(monitorLoop, heartbeatMs, this::beat);
@@ -323,6 +328,12 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         }
         lastBeatMs = now;
         monitor.tick(now);
+        NodeSet late = monitor.slowerThan(timeoutMs / 2, now);
+        for (int node : alive) {
+            if (!late.contains(node)) {
+                peerLog.heard(node);
+            }
+        }
         // A heartbeat waits up to one interval for its acknowledgement, which stays the latest for another.
         NodeSet slow = monitor.slowerThan(CONGESTED_MS + 2 * heartbeatMs, now);
         if (!slow.equals(congested)) {
@@ -341,7 +352,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
 
     @Override
     public void nodeUp(int node) {
-        LOG.info("Broker {} is alive", node);
+        peerLog.alive(node, incarnations.getOrDefault(node, -1L), nowMs());
         alive.add(node);
         everAlive.add(node);
         shards.forEach(shard -> shard.loop().execute(() -> shard.host().nodeUp(node)));
@@ -350,7 +361,12 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
 
     @Override
     public void nodeDown(int node) {
-        LOG.info("Broker {} does not answer", node);
+        long now = nowMs();
+        long silenceMs = monitor.silences(now).getOrDefault(node, 0L);
+        String why = monitor.isSilent(node)
+                ? "it answered no heartbeat for " + silenceMs + " ms"
+                : monitor.isLinked(node) ? "its link was overloaded or replaced" : "its connection closed";
+        peerLog.lost(node, why, now - silenceMs);
         alive.remove(node);
         ObjIntConsumer<GroupHost> report = monitor.isSilent(node) ? GroupHost::nodeSilent : GroupHost::nodeDown;
         shards.forEach(shard -> shard.loop().execute(() -> report.accept(shard.host(), node)));

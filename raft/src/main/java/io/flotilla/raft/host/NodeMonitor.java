@@ -148,6 +148,12 @@ public final class NodeMonitor {
         return state != null && state.silent;
     }
 
+    /** True while a link to the node is open, whether or not the node answers. */
+    public boolean isLinked(int node) {
+        Node state = nodes.get(node);
+        return state != null && state.linked;
+    }
+
     /** For each node heard of, how long ago it last was known to have received something; -1 where it never was. */
     public SortedMap<Integer, Long> silences(long nowMs) {
         SortedMap<Integer, Long> silences = new TreeMap<>();

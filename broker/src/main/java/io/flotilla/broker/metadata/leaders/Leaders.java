@@ -26,6 +26,7 @@ public final class Leaders implements LeaderTable {
     /** Topics of partitions that were new here, until somebody finds them in the metadata. */
     private final Set<UUID> newTopics = ConcurrentHashMap.newKeySet();
 
+    private final ConcurrentHashMap<Integer, Long> left = new ConcurrentHashMap<>();
     private final AtomicLong announcements = new AtomicLong();
     private final Queue<Runnable> watchers = new ConcurrentLinkedQueue<>();
 
@@ -73,11 +74,22 @@ public final class Leaders implements LeaderTable {
         merge(partition, new Leadership(new Leader(brokerId, term), inSync));
     }
 
+    /** How many leaderships have passed from a broker to others since this broker started. */
+    public long leadershipsLeft(int brokerId) {
+        return left.getOrDefault(brokerId, 0L);
+    }
+
     private boolean merge(PartitionId partition, Leadership announced) {
-        if (!leaders.containsKey(partition) && !partition.equals(PartitionId.METADATA)) {
+        Leadership before = leaders.get(partition);
+        if (before == null && !partition.equals(PartitionId.METADATA)) {
             newTopics.add(partition.topicId());
         }
         boolean isNews = leaders.merge(partition, announced, Leaders::newer) == announced;
+        if (isNews
+                && before != null
+                && before.leader().brokerId() != announced.leader().brokerId()) {
+            left.merge(before.leader().brokerId(), 1L, Long::sum);
+        }
         announced();
         return isNews;
     }
