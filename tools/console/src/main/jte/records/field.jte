@@ -1,6 +1,6 @@
 <%-- Bytes to edit, with the choice of their notation. --%>
 @import io.flotilla.console.records.Editable
-@import io.flotilla.console.records.NumberType
+@import io.flotilla.console.records.TypeChoices
 @param String label
 @param String name
 @param Editable bytes
@@ -8,7 +8,7 @@
 @if(bytes == null)
   <p><strong>${label}</strong> <span class="muted">Too large to edit here, and copied as it is.</span><input type="hidden" name="keep" value="${name}"></p>
 @else
-  !{var options = NumberType.optionsAfter("text", "Text", "escaped", "Escaped text", "hex", "Hex", "null", name.equals("value") ? "Null (tombstone)" : "Null");}
+  !{var options = TypeChoices.optionsAfter("text", "Text", "escaped", "Escaped text", "hex", "Hex", "null", name.equals("value") ? "Null (tombstone)" : "Null");}
   !{boolean decoded = bytes.notation().equals(Editable.DECODED);}
   <div class="editable">
     <%-- A parser drops the line break that follows the opening tag, so one that starts the text needs another before it. --%>

@@ -1,6 +1,6 @@
 @import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.records.Listing
-@import io.flotilla.console.records.NumberType
+@import io.flotilla.console.records.TypeChoices
 @import io.flotilla.console.web.*
 @import java.util.List
 @param Visit visit
@@ -25,8 +25,8 @@
     @endif
     <label>Partitions <input name="partition" value="${visit.text("partition")}" size="7" placeholder="All" title="A number, or a range such as 0-9" autocomplete="off"></label>
     <label>Format @template.ui.select(visit = visit, name = "format", submit = true, options = List.of("json", "JSON", "text", "Text", "hex", "Hex"))</label>
-    <label>Keys @template.ui.select(visit = visit, name = "keys", submit = true, options = NumberType.optionsAfter("", "Auto"))</label>
-    <label>Values @template.ui.select(visit = visit, name = "values", submit = true, options = NumberType.optionsAfter("", "Auto"))</label>
+    <label>Keys @template.ui.select(visit = visit, name = "keys", submit = true, options = TypeChoices.optionsAfter("", "Auto"))</label>
+    <label>Values @template.ui.select(visit = visit, name = "values", submit = true, options = TypeChoices.optionsAfter("", "Auto"))</label>
     <label class="check" title="Hides the records of aborted and open transactions"><input type="checkbox" name="committed" value="1" checked="${!visit.text("committed").isEmpty()}" data-submit> Committed only</label>
     <button>Show</button>
   </form>

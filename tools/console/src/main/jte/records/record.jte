@@ -2,6 +2,7 @@
 @import io.flotilla.client.records.Found
 @import io.flotilla.client.records.Outcome
 @import io.flotilla.client.records.RecordBrowser
+@import io.flotilla.console.records.HeaderText
 @import io.flotilla.console.records.Listing
 @import io.flotilla.console.records.Rendering
 @import io.flotilla.console.web.*
@@ -28,7 +29,7 @@
     @if(record.headerCount() > 0)
       <dt>Headers</dt>
       <dd class="headers">
-        @for(Found.Header header : record.headers())<code><bdi>${header.name()}</bdi>=<bdi>${rendering.inline(header.value())}</bdi></code>@endfor
+        @for(Found.Header header : record.headers())<code><bdi>${header.name()}</bdi>=<bdi>${HeaderText.of(header, rendering)}</bdi></code>@endfor
         @if(record.headerCount() > record.headers().size())<span class="muted">${Formats.number(record.headerCount() - record.headers().size())} not shown</span>@endif
       </dd>
     @endif

@@ -1,6 +1,6 @@
 @import io.flotilla.console.records.RecordPages.Single
 @import io.flotilla.console.records.Listing
-@import io.flotilla.console.records.NumberType
+@import io.flotilla.console.records.TypeChoices
 @import io.flotilla.console.records.RepublishForm
 @import io.flotilla.console.web.*
 @import java.util.List
@@ -12,8 +12,8 @@
     <header class="records-head">
       <h2>Partition ${found.partition()} · offset ${Formats.number(found.offset())}</h2>
       <form class="row" method="get" action="${visit.path()}">
-        <label class="check">Key @template.ui.select(visit = visit, name = "keys", submit = true, options = NumberType.optionsAfter("", "Auto"))</label>
-        <label class="check">Value @template.ui.select(visit = visit, name = "values", submit = true, options = NumberType.optionsAfter("", "Auto"))</label>
+        <label class="check">Key @template.ui.select(visit = visit, name = "keys", submit = true, options = TypeChoices.optionsAfter("", "Auto"))</label>
+        <label class="check">Value @template.ui.select(visit = visit, name = "values", submit = true, options = TypeChoices.optionsAfter("", "Auto"))</label>
         <label class="check">Format @template.ui.select(visit = visit, name = "format", submit = true, options = List.of("json", "JSON", "text", "Text", "hex", "Hex"))</label>
       </form>
       <a class="button" href="${Links.topic(topic)}/records?from=offset&amp;at=${found.offset()}&amp;partition=${found.partition()}${Listing.numberTypes(visit)}">Read on from here</a>

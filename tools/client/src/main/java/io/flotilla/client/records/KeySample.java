@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** Where the newest keys of a topic are, which shows how its producers partition them. Immutable. */
+/** The newest keys of a topic, which show how its producers serialize and partition them. Immutable. */
 @NullMarked
 public final class KeySample {
     public static final KeySample EMPTY = new KeySample("", 1, Map.of());
@@ -29,6 +29,7 @@ public final class KeySample {
     private final String topic;
     private final int partitions;
     private final List<Key> keys;
+    private final Optional<KeyShape> shape;
 
     private record Key(int partition, long javaHash, long librdkafkaHash) {
         boolean fits(Partitioning partitioning, int partitions) {
@@ -46,6 +47,7 @@ public final class KeySample {
                                 new Key(in.getKey(), Partitioning.JAVA.hash(key), Partitioning.LIBRDKAFKA.hash(key))))
                 .distinct()
                 .toList();
+        this.shape = KeyShape.of(keys.values().stream().flatMap(List::stream).toList());
     }
 
     /** Reads a sample, which is empty if the user may not read the topic or that fails. The client must have no request in flight. */
@@ -60,7 +62,7 @@ public final class KeySample {
             int partitions = found.partitions().size();
             // A fetch without the right would put a denial into the audit log.
             boolean readable = (found.topicAuthorizedOperations() & READ) != 0;
-            return partitions > 1 && readable
+            return partitions > 0 && readable
                     ? new KeySample(topic, partitions, read(client, topic, partitions))
                     : EMPTY;
         } catch (ClientException e) {
@@ -91,6 +93,25 @@ public final class KeySample {
             }
         }
         return keys;
+    }
+
+    /**
+     * Returns a warning if a key is unlike nine in ten of the sampled ones, as text is among numbers.
+     *
+     * @param type what the user gave the key as
+     * @param choose what the user types or does before the name of a type
+     */
+    public Optional<String> typeWarning(byte[] key, RecordType type, boolean tombstone, String choose) {
+        return shape.filter(usual -> !usual.fits().test(key, type))
+                .map(usual -> "%s, but the newest keys of topic %s are %s, so %s; %s"
+                        .formatted(
+                                KeyShape.describe(key, type),
+                                topic,
+                                usual.description(),
+                                tombstone ? "its tombstone deletes none of them" : "consumers may fail to read it",
+                                usual.types().isEmpty()
+                                        ? "encode it with their schema, or " + choose + " hex"
+                                        : choose + " " + usual.types()));
     }
 
     /**

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,6 +61,51 @@ class KeySampleTest {
         assertThat(warning(Partitioning.JAVA, true))
                 .contains("fewer partitions")
                 .doesNotContain("librdkafka");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            INT64  | %d             | STRING | 42       | key '42' is text, but the newest keys of topic t are 8 bytes of binary
+            INT64  | %d             | STRING | 12345678 | use int64 or double
+            INT64  | %d             | INT32  | 42       | key 42 is of type int32
+            INT32  | -%d            | INT64  | 42       | use int32 or float
+            INT16  | %d             | STRING | 42       | use int16
+            STRING | %d             | INT64  | 42       | are text, so its tombstone deletes none of them; use string
+            HEX    | 0000000007%04d | STRING | 42       | encode it with their schema
+            UUID   | 0000000a-0000-0000-0000-%012d | STRING | 0000000A-0000-0000-0000-000000000042 | use uuid
+            INT64  | %d             | INT64  | -7       |
+            INT32  | %d             | INT32  | 1633837924 |
+            STRING | %04d           | STRING | Zoë      |
+            HEX    | 0000000007%06d | HEX    | 000000000702 |
+            UUID   | 0000000a-0000-0000-0000-%012d | STRING | 0000000b-0000-0000-0000-000000000042 |
+            """)
+    void warnsOnlyOfAKeyThatIsUnlikeTheOthers(
+            RecordType usual, String pattern, RecordType type, String key, String warning) {
+        List<byte[]> sampled = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            sampled.add(usual.encode(pattern.formatted(i)));
+        }
+        // An earlier mistake does not hide the next one.
+        sampled.add("odd".getBytes(UTF_8));
+
+        Optional<String> found =
+                new KeySample("t", 1, Map.of(0, sampled)).typeWarning(type.encode(key), type, true, "use");
+
+        if (warning == null) {
+            assertThat(found).isEmpty();
+        } else {
+            assertThat(found.orElseThrow()).contains(warning);
+        }
+    }
+
+    @Test
+    void anyKeyFitsATopicWithoutKeysOrWithMixedOnes() {
+        byte[] number = RecordType.INT64.encode("1");
+        KeySample mixed = new KeySample("t", 1, Map.of(0, List.of(number, "a".getBytes(UTF_8))));
+        for (KeySample sample : List.of(KeySample.EMPTY, mixed)) {
+            assertThat(sample.typeWarning(new byte[4], RecordType.INT32, true, "use"))
+                    .isEmpty();
+        }
     }
 
     @Test

@@ -2,11 +2,12 @@ package io.flotilla.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.client.records.RecordType;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.VisibleText;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bytes as the text of a form's field, in a notation that gives exactly these bytes back.
  *
- * @param notation {@code text}, {@code escaped}, {@code hex}, {@code null}, {@link #DECODED} or the label of a {@link NumberType}
+ * @param notation {@code text}, {@code escaped}, {@code hex}, {@code null}, {@link #DECODED} or the name of a {@link RecordType}
  */
 public record Editable(String notation, String text) {
     /** The notation of JSON that a schema decoded. Its bytes are that JSON, for a {@link FormEncoder}. */
@@ -22,16 +23,15 @@ public record Editable(String notation, String text) {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|\\\\)?");
 
-    /** Uses the number type if the bytes are such a number. */
-    static Editable of(byte @Nullable [] bytes, @Nullable NumberType type) {
+    /** Uses a type of fixed size if the bytes are of that type. */
+    static Editable of(byte @Nullable [] bytes, @Nullable RecordType type) {
         if (bytes == null) {
             return new Editable("null", "");
         }
-        if (type != null && bytes.length == type.bytes()) {
-            Editable number =
-                    new Editable(type.label(), type.read(ByteBuffer.wrap(bytes)).toString());
-            if (Arrays.equals(number.bytes(), bytes)) {
-                return number;
+        if (type != null && type.size() > 0) {
+            Optional<String> typed = type.decode(bytes).filter(text -> Arrays.equals(type.encode(text), bytes));
+            if (typed.isPresent()) {
+                return new Editable(type.toString(), typed.get());
             }
         }
         String text = new String(bytes, UTF_8);
@@ -85,12 +85,19 @@ public record Editable(String notation, String text) {
                 }
                 yield null;
             }
-            default ->
-                NumberType.named(notation)
-                        .orElseThrow(() -> Refusal.badInput(
-                                "'" + notation + "' is not text, escaped, hex, null or a number type."))
-                        .parse(typed.strip());
+            default -> encode(typed);
         };
+    }
+
+    private byte[] encode(String typed) {
+        RecordType type = RecordType.named(notation)
+                .orElseThrow(() -> Refusal.badInput(
+                        "'" + notation + "' is not text, escaped, hex, null or a type such as int64."));
+        try {
+            return type.encode(typed);
+        } catch (IllegalArgumentException e) {
+            throw Refusal.badInput(e.getMessage() + ".");
+        }
     }
 
     private static byte[] hex(String text) {

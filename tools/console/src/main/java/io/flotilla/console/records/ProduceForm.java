@@ -1,12 +1,11 @@
 package io.flotilla.console.records;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.records.KeySample;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.Producer;
+import io.flotilla.client.records.RecordType;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.web.Links;
@@ -16,7 +15,12 @@ import io.flotilla.console.web.Visit;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordHeader;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Produces one record. */
 public final class ProduceForm {
@@ -29,7 +33,9 @@ public final class ProduceForm {
 
     static void addTo(Router router, RegistryAccess registry) {
         router.get("/topics/{topic}/records/new", visit -> form(visit, registry));
-        router.post("/topics/{topic}/records", visit -> produce(visit, visit.text("topic"), record(visit, registry)));
+        router.post(
+                "/topics/{topic}/records",
+                visit -> produce(visit, visit.text("topic"), record(visit, registry), type(visit, true)));
     }
 
     private static Response form(Visit visit, RegistryAccess registry) {
@@ -44,21 +50,33 @@ public final class ProduceForm {
         return new Topics(visit.client()).describe(topic).partitions().size();
     }
 
-    static Response produce(Visit visit, String topic, NewRecord record) {
+    static Response produce(Visit visit, String topic, NewRecord record, RecordType keyType) {
         Partitioning partitioning = partitioning(visit);
         // Before the write, which would be part of the sample.
-        KeySample sample = record.key() == null || record.partition() != null
-                ? KeySample.EMPTY
-                : KeySample.of(visit.client(), topic);
-        String warning = sample.warning(partitioning, record.value() == null, "choose the partitioner")
-                .map(text -> " Warning: " + text + ".")
-                .orElse("");
+        String warning = warnings(visit, topic, record, keyType);
         try (Producer producer = new Producer(visit.client(), topic, ACKS_ALL, Compression.NONE)) {
             producer.partitionBy(partitioning);
             producer.add(record);
             producer.flush();
         }
-        return visit.done(Links.topic(topic) + "/records", "Produced a record to " + topic + "." + warning);
+        String types = Listing.numberTypes(visit).replaceFirst("&", "?");
+        return visit.done(Links.topic(topic) + "/records" + types, "Produced a record to " + topic + "." + warning);
+    }
+
+    private static String warnings(Visit visit, String topic, NewRecord record, RecordType keyType) {
+        byte[] key = record.key();
+        if (key == null) {
+            return "";
+        }
+        KeySample sample = KeySample.of(visit.client(), topic);
+        boolean tombstone = record.value() == null;
+        Optional<String> misplaced = record.partition() == null
+                ? sample.warning(partitioning(visit), tombstone, "choose the partitioner")
+                : Optional.empty();
+        return Stream.of(sample.typeWarning(key, keyType, tombstone, "choose the key type"), misplaced)
+                .flatMap(Optional::stream)
+                .map(text -> " Warning: " + text + ".")
+                .collect(Collectors.joining());
     }
 
     private static Partitioning partitioning(Visit visit) {
@@ -81,11 +99,26 @@ public final class ProduceForm {
         FormEncoder encoder =
                 new FormEncoder(visit, registry.subjects(visit, visit.text("topic")), headers(visit.text("headers")));
         return new NewRecord(
-                encoder.encode(true, key.isEmpty() ? null : key.getBytes(UTF_8)),
-                encoder.encode(false, tombstone ? null : value.getBytes(UTF_8)),
+                key.isEmpty() ? null : encode(visit, encoder, true, key),
+                tombstone ? null : encode(visit, encoder, false, value),
                 encoder.headers(),
                 partition.isPresent() ? (int) partition.getAsLong() : null,
                 null);
+    }
+
+    private static byte @Nullable [] encode(Visit visit, FormEncoder encoder, boolean isKey, String text) {
+        RecordType type = type(visit, isKey);
+        byte[] bytes;
+        try {
+            bytes = type.encode(text);
+        } catch (IllegalArgumentException e) {
+            throw Refusal.badInput("The " + (isKey ? "key " : "value ") + e.getMessage() + ".");
+        }
+        return type == RecordType.HEX ? encoder.encodeBinary(isKey, bytes) : encoder.encode(isKey, bytes);
+    }
+
+    private static RecordType type(Visit visit, boolean isKey) {
+        return Objects.requireNonNullElse(TypeChoices.chosen(visit, isKey ? "keys" : "values"), RecordType.STRING);
     }
 
     private static List<RecordHeader> headers(String lines) {

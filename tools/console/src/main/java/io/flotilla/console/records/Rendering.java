@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import io.flotilla.client.records.Excerpt;
+import io.flotilla.client.records.RecordType;
 import io.flotilla.console.web.Refusal;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -68,10 +69,10 @@ public enum Rendering {
 
     /** Says which whole number some bytes would be, if they are no text and have the size of one; otherwise empty. */
     public static String asNumber(Excerpt bytes) {
-        return Stream.of(NumberType.INT16, NumberType.INT32, NumberType.INT64)
+        return Stream.of(RecordType.INT16, RecordType.INT32, RecordType.INT64)
                 .filter(type ->
-                        bytes.isWhole() && bytes.size() == type.bytes() && !bytes.isDecoded() && TEXT.isHex(bytes))
-                .map(type -> type.read(ByteBuffer.wrap(bytes.head())) + " as " + type.label())
+                        bytes.isWhole() && bytes.size() == type.size() && !bytes.isDecoded() && TEXT.isHex(bytes))
+                .flatMap(type -> type.decode(bytes.head()).map(number -> number + " as " + type).stream())
                 .findFirst()
                 .orElse("");
     }

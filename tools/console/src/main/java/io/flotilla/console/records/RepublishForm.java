@@ -8,6 +8,7 @@ import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Outcome;
+import io.flotilla.client.records.RecordType;
 import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
@@ -92,7 +93,7 @@ public final class RepublishForm {
         }
         return Editable.of(
                 array(bytes),
-                NumberType.named(visit.text(isKey ? "keys" : "values")).orElse(null));
+                RecordType.named(visit.text(isKey ? "keys" : "values")).orElse(null));
     }
 
     private static @Nullable List<Header> editable(List<RecordHeader> headers) {
@@ -134,7 +135,8 @@ public final class RepublishForm {
                 encoder.headers(),
                 partition,
                 null);
-        return ProduceForm.produce(visit, topic, record);
+        return ProduceForm.produce(
+                visit, topic, record, RecordType.named(visit.text("keyAs")).orElse(RecordType.STRING));
     }
 
     private static byte @Nullable [] part(Visit visit, FormEncoder encoder, Supplier<Record> source, boolean isKey) {

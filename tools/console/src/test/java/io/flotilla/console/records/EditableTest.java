@@ -3,6 +3,7 @@ package io.flotilla.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.client.records.RecordType;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,9 +21,9 @@ class EditableTest {
 
     @Test
     void aNumberIsEditedAsOneUnlessThatWouldChangeIt() {
-        assertThat(Editable.of(HexFormat.of().parseHex("fffffffb"), NumberType.INT32))
+        assertThat(Editable.of(HexFormat.of().parseHex("fffffffb"), RecordType.INT32))
                 .isEqualTo(new Editable("int32", "-5"));
-        assertThat(Editable.of(HexFormat.of().parseHex("7fc00001"), NumberType.FLOAT))
+        assertThat(Editable.of(HexFormat.of().parseHex("7fc00001"), RecordType.FLOAT))
                 .isEqualTo(new Editable("hex", "7f c0 00 01"));
     }
 }
