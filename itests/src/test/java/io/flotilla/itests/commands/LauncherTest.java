@@ -7,6 +7,7 @@ import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -39,6 +40,28 @@ final class LauncherTest {
         assertThat(flotilla("linux-gnu", "start").orFail().lines())
                 .contains("-Dflotilla.compiler.nice=10", "-XX:-UseDynamicNumberOfCompilerThreads");
         assertThat(flotilla("darwin24", "start").orFail().output()).doesNotContain("compiler.nice");
+    }
+
+    @Test
+    void aClassArchiveServesOnlyTheJarsThatItWasMadeFrom() throws IOException {
+        write("tools/release", "JAVA_VERSION=\"25.0.2\"\n");
+        write("tools/bin/java", """
+                #!/bin/sh
+                for option; do
+                  case $option in -XX:AOTCacheOutput=*) echo classes > "${option#*=}" ;; esac
+                done
+                echo "$@"
+                """);
+        write("lib/a.jar", "");
+        flotilla("linux-gnu", "warm-up").orFail();
+        assertThat(version()).contains("-XX:AOTCache=", "-Xlog:aot*=off");
+
+        // As in a copy.
+        Files.setLastModifiedTime(home.resolve("lib/a.jar"), FileTime.fromMillis(0));
+        assertThat(version()).doesNotContain("-XX:AOTCache=");
+
+        flotilla("linux-gnu", "warm-up").orFail();
+        assertThat(version()).contains("-XX:AOTCache=");
     }
 
     @Test
