@@ -267,7 +267,10 @@ class CommandLineTest {
         List<String> more = IntStream.range(0, 1000).mapToObj(i -> "after " + i).toList();
         Done produced = flotillaReading(String.join("\n", more), "produce", "hello");
         assertThat(produced.exitCode()).as(produced.err()).isZero();
-        assertThat(produced.err()).isEqualTo("Wrote 1000 records to hello\n");
+        assertThat(produced.err().lines())
+                .containsExactly(
+                        "Using the cluster at " + bootstrap() + ", from FLOTILLA_BOOTSTRAP",
+                        "Wrote 1000 records to hello");
         Done consumed = flotilla("consume", "hello", "--from-beginning", "-n", "1002");
         assertThat(consumed.lines().stream()
                         .filter(line -> line.startsWith("after"))

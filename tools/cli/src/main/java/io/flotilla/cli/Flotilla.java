@@ -16,6 +16,7 @@ import io.flotilla.cli.local.LocalClusterException;
 import io.flotilla.cli.mirror.MirrorCommand;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Environment;
+import io.flotilla.cli.options.Hints;
 import io.flotilla.cli.output.HumanWriter;
 import io.flotilla.cli.output.Output;
 import io.flotilla.cli.output.Terminal;
@@ -189,8 +190,9 @@ public final class Flotilla implements Runnable, Environment {
         // Benchmarks and the simulator print whole reports, about their own clusters.
         boolean isExtra = path.stream().anyMatch(each -> each.getCommand() instanceof ExtraCommand);
         boolean isJson = path.stream().anyMatch(each -> each.getParseResult().matchedOptionValue("--json", false));
-        command.setOut(isExtra || isJson ? out : new HumanWriter(out));
-        command.setErr(isExtra ? err : new HumanWriter(err));
+        Hints hints = new Hints(path.get(path.size() - 1).getCommandSpec(), Flotilla::commandTree);
+        command.setOut(isExtra || isJson ? out : new HumanWriter(out, text -> hints.complete(text, outIsTerminal)));
+        command.setErr(isExtra ? err : new HumanWriter(err, text -> hints.complete(text, errIsTerminal)));
     }
 
     /** Returns the tree of all commands on the class path, for documenting them. It has no input and discards its output. */

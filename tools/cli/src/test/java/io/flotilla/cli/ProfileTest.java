@@ -84,6 +84,51 @@ class ProfileTest extends CommandFixture {
         assertThat(err()).contains("there is no profile b");
     }
 
+    @Test
+    void aChangeNamesTheClusterThatAProfileOrAVariableChose() throws IOException {
+        String using = "Using the cluster at " + first.bootstrap() + ", from ";
+        output("profile create a -b " + first.bootstrap());
+        output("profile use a");
+        assertThat(errors("topic delete absent")).containsOnlyOnce(using + "the profile a");
+        assertThat(errors("topic list")).isEmpty();
+        assertThat(errors("topic trim first --dry-run")).doesNotContain("Using");
+        assertThat(errors("topic delete absent -b " + second.bootstrap())).doesNotContain("Using");
+
+        variables.put("FLOTILLA_BOOTSTRAP", first.bootstrap());
+        assertThat(errors("topic delete absent")).contains(using + "FLOTILLA_BOOTSTRAP");
+        Path file = file("bootstrap.servers=" + first.bootstrap());
+        assertThat(errors("topic delete absent --command-config " + file)).doesNotContain("Using");
+        variables.put("FLOTILLA_COMMAND_CONFIG", file.toString());
+        assertThat(errors("topic delete absent")).contains(using + "FLOTILLA_COMMAND_CONFIG");
+
+        variables.put("FLOTILLA_REGISTRY", "http://" + second.bootstrap());
+        second.close();
+        assertThat(errors("schema mode --set readonly"))
+                .contains("Using the schema registry at http://" + second.bootstrap() + ", from FLOTILLA_REGISTRY");
+        assertThat(errors("schema mode")).doesNotContain("Using");
+    }
+
+    @Test
+    void hintsRepeatTheOptionsThatChoseTheCluster() {
+        String apply = "apply absent.yaml";
+        assertThat(errors(apply + " -b " + second.bootstrap())).contains("`flotilla export`");
+        output("profile create a -b " + first.bootstrap());
+        assertThat(errors(apply + " --profile a")).contains("`flotilla export --profile a`");
+
+        output("profile use a");
+        assertThat(errors(apply)).contains("`flotilla export`");
+        assertThat(errors(apply + " -b " + second.bootstrap()))
+                .contains("`flotilla export --bootstrap " + second.bootstrap() + "`");
+        assertThat(errors("topic list --profile b")).contains("`flotilla profile list`");
+        run("cluster --dir " + home + "/it's status");
+        assertThat(out()).contains("flotilla cluster start --dir '" + home + "/it'\\''s'");
+    }
+
+    private String errors(String command) {
+        run(command);
+        return err();
+    }
+
     /** The fake broker offers no login, so a command that tried the profile's would fail. */
     @Test
     void anotherAddressWinsAndGetsNoCredentials() throws IOException {

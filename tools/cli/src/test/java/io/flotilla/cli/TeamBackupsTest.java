@@ -78,10 +78,11 @@ class TeamBackupsTest {
                 .contains("offsets of 1 group", "groups that you may not read")
                 .doesNotContain("billing");
         assertThat(succeeds("consume sales.gone --from-beginning --until-end")).isEqualToIgnoringWhitespace("a b c");
-        assertThat(succeeds("consume sales.gone --group sales.app -n 1")).isEqualToIgnoringWhitespace("c");
+        assertThat(succeeds("consume sales.gone --group sales.app -n 1")).endsWith("FLOTILLA_COMMAND_CONFIG\nc\n");
 
         assertThat(cluster.admin("topic restore sales.gone")).contains("offsets of 2 groups");
-        assertThat(cluster.admin("consume sales.gone --group billing.app -n 1")).isEqualToIgnoringWhitespace("c");
+        assertThat(cluster.admin("consume sales.gone --group billing.app -n 1"))
+                .endsWith("FLOTILLA_COMMAND_CONFIG\nc\n");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.flotilla.cli.cluster;
 import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.cli.options.ConnectionOptions;
+import io.flotilla.cli.options.Hints;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
@@ -191,7 +192,7 @@ public final class ClusterCommand implements Runnable {
 
     /** The option as the user gave it, with a leading blank; empty if not given. */
     String dirOption() {
-        return dir == null ? "" : " --dir " + dir;
+        return dir == null ? "" : " --dir " + Hints.quoted(dir.toString());
     }
 
     static String count(LocalCluster cluster) {

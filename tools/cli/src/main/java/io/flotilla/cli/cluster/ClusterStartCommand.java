@@ -7,9 +7,13 @@ import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.cli.local.LocalClusterException;
 import io.flotilla.cli.local.LocalRacks;
+import io.flotilla.cli.local.Relocation;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Confirmation;
+import io.flotilla.cli.options.Hints;
 import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Escapes;
+import io.flotilla.cli.output.HumanWriter;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.KafkaClient;
@@ -49,7 +53,7 @@ import picocli.CommandLine.Spec;
         })
 final class ClusterStartCommand implements Callable<Integer> {
     private static final int DEFAULT_BROKERS = 3;
-    private static final int DEFAULT_PORT = 9092;
+    static final int DEFAULT_PORT = 9092;
     private static final int MAX_PORT = 65_535;
     private static final long START_TIMEOUT_MS = 60_000;
     private static final int FIRST_LOGIN_ATTEMPTS = 20;
@@ -125,6 +129,9 @@ final class ClusterStartCommand implements Callable<Integer> {
         usage.require(
                 !racks || !settings.containsKey(LocalRacks.PROPERTY),
                 "--racks and --set broker.rack exclude each other");
+        if (!clean) {
+            Relocation.follow(parent.dir());
+        }
         LocalCluster found = LocalMembers.open(parent.dir());
         boolean isNew = clean || found.brokers().isEmpty();
         LocalCluster cluster = isNew ? create(found, settings) : change(found, settings);
@@ -186,7 +193,8 @@ final class ClusterStartCommand implements Callable<Integer> {
         int missing = brokers == null ? 0 : brokers - cluster.brokers().size();
         if (missing < 0) {
             throw new CommandException(cluster.dir() + " holds a cluster of " + ClusterCommand.count(cluster)
-                    + "; remove one with `flotilla broker decommission ID`, or delete the cluster with --clean");
+                    + "; remove one with `flotilla broker decommission ID" + FirstSteps.dirOption(cluster)
+                    + "`, or delete the cluster with --clean");
         }
         if (missing == 0) {
             return cluster.with(settings);
@@ -288,9 +296,6 @@ final class ClusterStartCommand implements Callable<Integer> {
 
     private void printReady(LocalCluster cluster) {
         PrintWriter out = out();
-        LocalBroker first = cluster.brokers().get(0);
-        String option =
-                cluster.isSecure() || first.address().port() == DEFAULT_PORT ? "" : " --bootstrap " + first.address();
         out.println();
         out.println("Flotilla is ready: bootstrap.servers=" + cluster.bootstrap());
         printAddresses(cluster);
@@ -300,24 +305,10 @@ final class ClusterStartCommand implements Callable<Integer> {
         }
         out.println();
         out.println("Try:");
-        if (cluster.isSecure()) {
-            String quoted = cluster.adminFile().toString().replace("'", "'\\''");
-            out.println("  export FLOTILLA_COMMAND_CONFIG='" + quoted + "'");
-        }
-        out.println("  bin/flotilla topic create hello --partitions 3" + option);
-        out.println("  echo 'hello, world' | bin/flotilla produce hello" + option);
-        out.println("  bin/flotilla consume hello --from-beginning --max-messages 1" + option);
-        if (first.rack().filter(LocalRacks.NAMES::contains).isPresent()) {
-            out.println("  bin/flotilla consume hello --from-beginning --max-messages 1 --rack "
-                    + first.rack().orElseThrow() + option);
-            out.println("  bin/flotilla topic explain hello" + option);
-        }
-        if (cluster.isSecure()) {
-            out.println("  bin/flotilla user create alice --out alice.properties");
-            out.println("  bin/flotilla acl create --user alice --producer --topic hello");
-            out.println("  echo 'from alice' | bin/flotilla produce hello --command-config alice.properties");
-        }
-        out.println("  bin/flotilla cluster stop" + parent.dirOption());
+        // These commands name their cluster already.
+        PrintWriter verbatim = HumanWriter.forDocument(out);
+        FirstSteps.of(cluster, Hints.isClusterPreselected(spec), parent.dirOption())
+                .forEach(line -> verbatim.println("  " + Escapes.line(line)));
     }
 
     /** Every broker serves the same, so the others still show the cluster when the first is down. */

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * One broker of a local cluster: its directory with {@code server.properties}, {@code data} and {@code flotilla.log}, and
@@ -159,9 +160,55 @@ public final class LocalBroker {
     }
 
     private boolean runsThisBroker(ProcessHandle process) {
+        return propertiesOf(process)
+                .filter(file -> isSameFile(file, properties()) || isMovedFrom(file))
+                .isPresent();
+    }
+
+    /** A broker whose folder is moved under it must still be stopped. */
+    private boolean isMovedFrom(Path file) {
+        return !Files.exists(file)
+                && Relocation.remembered(properties()).map(this::propertiesIn).equals(Optional.of(file));
+    }
+
+    /** The folder of another local cluster whose broker of this id runs at this broker's address, as that of a copy does. */
+    Optional<Path> rival() {
+        return ProcessHandle.allProcesses()
+                .flatMap(process -> propertiesOf(process).stream())
+                .filter(file -> !isSameFile(file, properties()))
+                .map(file -> new LocalBroker(id, file.getParent()))
+                .filter(other -> other.problems.isEmpty() && other.address().equals(address()))
+                .map(LocalBroker::clusterDir)
+                .findFirst();
+    }
+
+    /** The file that a process was started with, if it is the broker of this id in any local cluster. */
+    private Optional<Path> propertiesOf(ProcessHandle process) {
         List<String> words = commandLine(process);
-        int file = words.indexOf(properties().toString());
-        return file > 0 && words.get(file - 1).equals(START);
+        String ending = File.separator + clusterDir().relativize(properties());
+        return IntStream.range(1, words.size())
+                .filter(i -> words.get(i - 1).equals(START) && words.get(i).endsWith(ending))
+                .mapToObj(i -> Path.of(words.get(i)))
+                .filter(Path::isAbsolute)
+                .findFirst();
+    }
+
+    Path clusterDir() {
+        return dir.getParent();
+    }
+
+    /** Where this broker's properties would be in another cluster folder. */
+    Path propertiesIn(Path clusterDir) {
+        return clusterDir.resolve(clusterDir().relativize(properties()));
+    }
+
+    /** Whether two paths are equal, or lead to one file through links. */
+    static boolean isSameFile(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static List<String> commandLine(ProcessHandle process) {
@@ -217,6 +264,7 @@ public final class LocalBroker {
      * @param heap for the JVM, as {@code 512m}; null for FLOTILLA_HEAP, or else 512m
      */
     Process spawn(Path script, String heap) throws IOException {
+        Relocation.remember(this);
         ProcessBuilder builder = new ProcessBuilder(
                 OwnSession.program(), script.toString(), START, properties().toString());
         builder.environment().put("FLOTILLA_NO_BUILD", "1");

@@ -250,6 +250,19 @@ public final class LocalCluster {
         }
     }
 
+    /** @throws LocalClusterException if this cluster is stopped and another local one, such as its copy, answers at its addresses */
+    public void requireOwnAddresses() {
+        if (!running().isEmpty()) {
+            return;
+        }
+        for (LocalBroker broker : brokers) {
+            broker.rival().ifPresent(other -> {
+                throw new LocalClusterException("the cluster in " + dir + " is not running, and the one in " + other
+                        + " uses its address " + broker.address() + "; stop that one first");
+            });
+        }
+    }
+
     /** Brokers that have a process, ready or not. */
     public List<LocalBroker> running() {
         return brokers.stream().filter(broker -> broker.process().isPresent()).toList();
@@ -265,6 +278,7 @@ public final class LocalCluster {
      */
     public void start(Path script, String heap, long timeoutMs, Consumer<LocalBroker> onReady)
             throws IOException, InterruptedException {
+        requireOwnAddresses();
         List<LocalBroker> down = new ArrayList<>(brokers);
         down.removeAll(running());
         down.forEach(LocalBroker::requirePorts);

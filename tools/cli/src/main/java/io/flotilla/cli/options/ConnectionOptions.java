@@ -28,6 +28,12 @@ import picocli.CommandLine.Spec;
 public sealed class ConnectionOptions permits BootstrapOption {
     public static final long TIMEOUT_MS = 15_000;
 
+    private static final String BOOTSTRAP_VARIABLE = "FLOTILLA_BOOTSTRAP";
+    private static final String CONFIG_VARIABLE = "FLOTILLA_COMMAND_CONFIG";
+
+    /** The variables that choose a cluster or its registry without a profile. */
+    static final List<String> VARIABLES = List.of(BOOTSTRAP_VARIABLE, CONFIG_VARIABLE, Registries.VARIABLE);
+
     private static final String LOCAL_CLUSTER = "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094";
     private static final String DEFAULT_ORIGIN = "the default of --bootstrap";
 
@@ -66,7 +72,7 @@ public sealed class ConnectionOptions permits BootstrapOption {
     /** Chosen once, so that all connections of a command go to one cluster. */
     private @Nullable Target target;
 
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+    private final Set<String> printed = ConcurrentHashMap.newKeySet();
 
     /** Chooses the local cluster in a directory, unless that is null. */
     public void setDir(@Nullable Path dir) {
@@ -80,6 +86,7 @@ public sealed class ConnectionOptions permits BootstrapOption {
     /** Connects with the patience that {@link KafkaClient#connect(String, long, Predicate)} takes. */
     public KafkaClient connect(Predicate<ClientException> patience) {
         CommandConfig config = config();
+        announce("the cluster at " + target().bootstrap(), chooser());
         ClientSecurity security = config == null ? ClientSecurity.PLAINTEXT : config.security(this::warn);
         try {
             KafkaClient client = KafkaClient.connect(target().bootstrap(), security, TIMEOUT_MS, patience);
@@ -143,10 +150,39 @@ public sealed class ConnectionOptions permits BootstrapOption {
         }
     }
 
-    /** A command may connect many times. */
+    /** Names what a command is about to change, unless {@code chooser}, a profile or a variable, is null. */
+    void announce(String what, @Nullable String chooser) {
+        if (chooser != null && Effects.mayChange(spec)) {
+            printOnce("Using " + what + ", from " + chooser);
+        }
+    }
+
+    /** The profile or variable that gave the address; null if an option or the default did. */
+    private @Nullable String chooser() {
+        CommandConfig config = config();
+        if (bootstrap == null && config != null && config.bootstrap() != null) {
+            return configChooser();
+        }
+        return target().origin().equals(BOOTSTRAP_VARIABLE) ? BOOTSTRAP_VARIABLE : null;
+    }
+
+    /** The profile or variable that gave {@link #config}; null if an option did. */
+    @Nullable
+    String configChooser() {
+        if (target().isProfile()) {
+            return target().origin();
+        }
+        return dir == null && commandConfig == null ? CONFIG_VARIABLE : null;
+    }
+
     void warn(String warning) {
-        if (warned.add(warning)) {
-            spec.commandLine().getErr().println("warning: " + warning);
+        printOnce("warning: " + warning);
+    }
+
+    /** A command may connect many times. */
+    private void printOnce(String line) {
+        if (printed.add(line)) {
+            spec.commandLine().getErr().println(line);
             spec.commandLine().getErr().flush();
         }
     }
@@ -173,11 +209,13 @@ public sealed class ConnectionOptions permits BootstrapOption {
         Usage usage = new Usage(spec);
         if (dir != null) {
             requireDirAlone();
-            return Target.local(dir);
+            Target local = Target.local(dir);
+            LocalCluster.open(dir).requireOwnAddresses();
+            return local;
         }
         Environment environment = Environment.of(spec);
-        String file = commandConfig == null ? environment.variable("FLOTILLA_COMMAND_CONFIG") : commandConfig;
-        String variable = environment.variable("FLOTILLA_BOOTSTRAP");
+        String file = commandConfig == null ? environment.variable(CONFIG_VARIABLE) : commandConfig;
+        String variable = environment.variable(BOOTSTRAP_VARIABLE);
         if (bootstrap == null && file.isEmpty() && variable.isEmpty()) {
             Profiles profiles = new Profiles(environment);
             String name = profile == null ? profiles.current() : profile;
@@ -200,7 +238,7 @@ public sealed class ConnectionOptions permits BootstrapOption {
         }
         return variable.isEmpty()
                 ? new Target(LOCAL_CLUSTER, DEFAULT_ORIGIN, config)
-                : new Target(variable, "FLOTILLA_BOOTSTRAP", config);
+                : new Target(variable, BOOTSTRAP_VARIABLE, config);
     }
 
     private void requireDirAlone() {

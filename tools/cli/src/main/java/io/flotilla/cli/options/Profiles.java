@@ -65,6 +65,11 @@ public final class Profiles {
         return environment.variable(VARIABLE).isEmpty() ? selected() : environment.variable(VARIABLE);
     }
 
+    /** Whether {@link #current} names a profile, or fails. */
+    boolean isAnyCurrent() {
+        return !environment.variable(VARIABLE).isEmpty() || (dir != null && Files.exists(dir.resolve(CURRENT)));
+    }
+
     /** The profile that {@link #select} chose; empty for none. */
     public String selected() {
         if (dir == null || !Files.exists(dir.resolve(CURRENT))) {

@@ -32,6 +32,7 @@ import picocli.CommandLine.ParameterException;
 @NullMarked
 public final class Registries {
     static final String URL = CommandConfig.REGISTRY;
+    static final String VARIABLE = "FLOTILLA_REGISTRY";
     static final String USER_INFO = "basic.auth.user.info";
     static final String TOKEN = "bearer.auth.token";
     static final String SOURCE = "basic.auth.credentials.source";
@@ -51,6 +52,10 @@ public final class Registries {
     }
 
     RegistryClient connect(@Nullable String option, BootstrapOption cluster) {
+        Choice choice = choose(option, cluster);
+        if (choice != null && option == null) {
+            cluster.announce(name(null, cluster), choice.origin.equals(URL) ? cluster.configChooser() : VARIABLE);
+        }
         return configured(option, cluster).orElseGet(() -> own(cluster));
     }
 
@@ -93,11 +98,11 @@ public final class Registries {
         if (option != null) {
             return new Choice("--registry", option);
         }
-        String variable = cluster.isLocal() ? "" : Environment.of(spec).variable("FLOTILLA_REGISTRY");
+        String variable = cluster.isLocal() ? "" : Environment.of(spec).variable(VARIABLE);
         if (!property(URL).isEmpty() && (variable.isEmpty() || !isProfile())) {
             return new Choice(URL, property(URL));
         }
-        return variable.isEmpty() ? null : new Choice("FLOTILLA_REGISTRY", variable);
+        return variable.isEmpty() ? null : new Choice(VARIABLE, variable);
     }
 
     /** Returns a client for URLs. Messages name their origin, an option or a property. */

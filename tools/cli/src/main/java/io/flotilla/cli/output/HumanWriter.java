@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,16 @@ import org.jspecify.annotations.Nullable;
 public final class HumanWriter extends PrintWriter {
     private final PrintWriter document;
 
+    private final UnaryOperator<String> hints;
+
     public HumanWriter(PrintWriter document) {
+        this(document, UnaryOperator.identity());
+    }
+
+    /** @param hints completes the commands that a text suggests */
+    public HumanWriter(PrintWriter document, UnaryOperator<String> hints) {
         super(document, true);
+        this.hints = hints;
         this.document = document;
     }
 
@@ -27,7 +36,7 @@ public final class HumanWriter extends PrintWriter {
 
     @Override
     public void print(@Nullable String text) {
-        super.print(Escapes.line(String.valueOf(text)));
+        super.print(Escapes.line(hints.apply(String.valueOf(text))));
     }
 
     @Override
@@ -42,10 +51,8 @@ public final class HumanWriter extends PrintWriter {
 
     @Override
     public PrintWriter format(Locale locale, String format, @Nullable Object... arguments) {
-        document.format(
-                locale,
-                format,
-                Arrays.stream(arguments).map(HumanWriter::escaped).toArray());
+        Object[] escaped = Arrays.stream(arguments).map(HumanWriter::escaped).toArray();
+        document.format("%s", hints.apply(String.format(locale, format, escaped)));
         return this;
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.cli.profile;
 
 import io.flotilla.broker.config.read.LibrdkafkaNames;
 import io.flotilla.broker.config.read.PropertyFile.Entry;
+import io.flotilla.cli.local.Relocation;
 import io.flotilla.cli.oauth.OAuthProperties;
 import io.flotilla.cli.options.CommandConfig;
 import io.flotilla.cli.options.CommandException;
@@ -94,7 +95,7 @@ final class ProfileCreateCommand implements Callable<Integer> {
         spec.commandLine().getErr().println("warning: " + warning);
     }
 
-    private Map<String, String> properties() {
+    private Map<String, String> properties() throws IOException {
         Usage usage = new Usage(spec);
         usage.requireAtMostOne("--dir", "--bootstrap");
         usage.requireAtMostOne("--dir", "--command-config");
@@ -104,6 +105,7 @@ final class ProfileCreateCommand implements Callable<Integer> {
             entries.putAll(CommandConfig.entries(commandConfig));
         }
         if (dir != null) {
+            Relocation.follow(dir);
             Target local = Target.local(dir);
             if (local.config() != null) {
                 local.config().properties().forEach(set);

@@ -8,6 +8,7 @@ import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.net.NativeLibraries;
+import io.flotilla.cli.local.Relocation;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Version;
@@ -68,6 +69,7 @@ public final class StartCommand implements Callable<Integer> {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new ParameterException(spec.commandLine(), file + " does not exist, or is no file that can be read");
         }
+        Relocation.followBroker(file);
         BrokerConfig config = containerData == null
                 ? BrokerConfig.load(file, overrides)
                 : BrokerConfig.loadInContainer(file, System.getenv(), overrides, containerData);

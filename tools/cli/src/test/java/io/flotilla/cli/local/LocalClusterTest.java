@@ -216,6 +216,32 @@ class LocalClusterTest {
     }
 
     @Test
+    void aStoppedClusterIsNotMistakenForAnotherAtItsAddress() throws Exception {
+        LocalCluster twin = LocalCluster.create(dir.resolve("twin"), 1, basePort);
+        LocalCluster cluster = LocalCluster.create(dir, 1, basePort);
+        twin.requireOwnAddresses();
+
+        cluster.start(script, null, TIMEOUT_MS, broker -> {});
+
+        assertThatThrownBy(twin::requireOwnAddresses).hasMessageContaining("the one in " + dir + " uses its address");
+        LocalCluster.open(Files.createSymbolicLink(dir.resolve("link"), dir)).requireOwnAddresses();
+        LocalCluster.create(dir.resolve("other"), 1, basePort + 1).requireOwnAddresses();
+    }
+
+    @Test
+    void aClusterThatIsMovedWhileItRunsMustStopFirst() throws Exception {
+        LocalCluster.create(dir.resolve("old"), 1, basePort).start(script, null, TIMEOUT_MS, broker -> {});
+        Files.move(dir.resolve("old/broker-1"), dir.resolve("broker-1"));
+
+        assertThatThrownBy(() -> Relocation.follow(dir)).hasMessageContaining("stop the cluster first");
+
+        LocalCluster.open(dir).stop(TIMEOUT_MS, broker -> {});
+        Relocation.follow(dir);
+        assertThat(LocalCluster.open(dir).brokers().get(0).config().logDirs())
+                .containsExactly(dir.resolve("broker-1/data"));
+    }
+
+    @Test
     void aPortThatIsTakenIsNamedAndNothingIsStarted() throws Exception {
         LocalCluster cluster = LocalCluster.create(dir, 2, basePort);
         try (ServerSocket taken = new ServerSocket(basePort + 1, 1, InetAddress.getLoopbackAddress())) {
