@@ -4,6 +4,7 @@ import io.flotilla.cli.options.PartitionName;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.records.ProduceCommand;
 import io.flotilla.client.records.Partitioning;
+import io.flotilla.client.records.RecordType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -33,6 +34,8 @@ final class Converters {
                 .registerConverter(Partitioning.class, name -> Partitioning.named(name)
                         .orElseThrow(() -> new TypeConversionException(
                                 "'" + name + "' is not allowed; use one of java, librdkafka")))
+                .registerConverter(RecordType.class, name -> RecordType.named(name)
+                        .orElseGet(() -> oneOf(name, List.of(RecordType.values()))))
                 .registerConverter(PartitionName.class, PartitionName::of)
                 .registerConverter(Instant.class, new TimeArgument(TimeArgument.LOCAL));
     }

@@ -13,9 +13,12 @@ import io.flotilla.wire.record.Records;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -51,6 +54,58 @@ class ProduceInputTest extends CommandFixture {
     void aByteOrderMarkAndBlankLinesChangeNothing(String text) throws IOException {
         assertThat(produce(text.getBytes(UTF_8), "-k", ":")).isZero();
         assertThat(received).containsExactly("a=1", "b=2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\n  \"id\": 7\n}\n", "\uFEFF[\r\n1\r\n]", "{}\n { \"a\": 1\n}", "[{\"a\":1},\n2,\n3]"})
+    void indentedJsonStaysLinesWithOneWarning(String text) throws IOException {
+        assertThat(produce(text.getBytes(UTF_8))).isZero();
+        assertThat(received).hasSize(3);
+        assertThat(err()).containsOnlyOnce("warning: line").contains("--whole");
+    }
+
+    @Test
+    void linesThatOnlyResembleIndentedJsonGetNoWarning() throws IOException {
+        assertThat(produce("{\"a\":\"{\"}\n[INFO] up,\n[cut off\nif (a) {\n \n".getBytes(UTF_8)))
+                .isZero();
+        assertThat(produce("{\n}\n".getBytes(UTF_8), "--raw")).isZero();
+        assertThat(produce("{\n\"value\": \"{\"\n}\n".getBytes(UTF_8), "--json"))
+                .isZero();
+        assertThat(err()).doesNotContain("warning");
+    }
+
+    @Test
+    void theWholeInputIsOneRecord() throws IOException {
+        assertThat(produce("{\r\n  \"id\": 7\r\n}\n".getBytes(UTF_8), "--whole", "--key", "7"))
+                .isZero();
+        assertThat(received).containsExactly("7={\r\n  \"id\": 7\r\n}\n");
+        assertThat(err()).contains("Wrote 1 record").doesNotContain("warning");
+    }
+
+    @Test
+    void eachFileIsOneRecordIfAllAreThere(@TempDir Path dir) throws IOException {
+        String text = Files.writeString(dir.resolve("a.json"), "{\n}").toString();
+        String binary =
+                Files.write(dir.resolve("b.bin"), new byte[] {-1, -2, '\r', 0}).toString();
+
+        assertThat(produce(new byte[0], text)).isEqualTo(2);
+        assertThat(produce(new byte[0], "--whole", text, text + ".missing")).isEqualTo(1);
+        assertThat(err()).contains("a FILE needs --whole", "a.json.missing is not a readable file");
+        assertThat(received).isEmpty();
+
+        assertThat(produce(new byte[0], "--whole", text, binary)).isZero();
+        assertThat(received).containsExactly("null={\n}", "null=\u00ff\u00fe\r\0");
+    }
+
+    @Test
+    void aBadFileEndsTheCommandAndIsNamed(@TempDir Path dir) throws IOException {
+        String good = Files.writeString(dir.resolve("good"), "7\n").toString();
+        String bad = Files.writeString(dir.resolve("bad"), "seven").toString();
+        assertThat(produce(new byte[0], "--whole", "--value-type", "int16", good, bad, good))
+                .isEqualTo(1);
+        assertThat(err())
+                .contains("'seven' is not of type int16", "stopped at " + bad + ", after writing 1 of 3 files");
+        assertThat(received).containsExactly("null=\0\7");
     }
 
     @Test

@@ -178,6 +178,9 @@ public final class ConsumeCommand implements Runnable {
             description = "With --decode or a search, the registry's context that has the schemas.")
     private String context = ".";
 
+    @Mixin
+    private TypeOptions types;
+
     private List<String> topics;
     private RecordFormat.Part format;
 
@@ -294,7 +297,7 @@ public final class ConsumeCommand implements Runnable {
         usage.require(json || !headerMap, "--header-map needs --json");
         if (until != null || !search.isEmpty()) {
             TimeRange range = until == null ? null : new TimeRange(fromTime, until);
-            scan = new Scan(search, new SearchDecoder(this::decoder, this::warn), range, this::warn);
+            scan = new Scan(search, types.before(new SearchDecoder(this::decoder, this::warn)), range, this::warn);
         }
         chooseFormat(usage);
     }
@@ -304,7 +307,9 @@ public final class ConsumeCommand implements Runnable {
     }
 
     private void chooseFormat(Usage usage) {
-        Decoding decoding = decode ? new Decoding(decoder(), this::warn) : null;
+        Decoding decoding = decode || !types.isEmpty()
+                ? new Decoding(types.before(decode ? decoder() : Decoder.NONE), this::warn)
+                : null;
         try {
             UnaryOperator<RecordFormat.Part> shown =
                     TerminalWriter.isBehind(spec.commandLine().getOut()) ? RecordFormat::escaping : part -> part;

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.records.Decoded;
-import io.flotilla.client.records.Decoder;
+import io.flotilla.client.records.RecordType;
+import io.flotilla.client.records.TypedDecoder;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -16,33 +17,39 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** How {@code consume --decode} prints records: as JSON where a schema allows, else as bytes with a warning. For one thread. */
+/** How {@code consume} prints records by a type or a schema, and as bytes with a warning where that fails. For one thread. */
 @NullMarked
 final class Decoding {
     private static final int MAX_WARNINGS = 10;
 
-    private final Decoder decoder;
+    private final TypedDecoder decoder;
     private final Consumer<String> warnings;
     private final Set<String> ambiguities = new HashSet<>();
     private long failures;
 
-    Decoding(Decoder decoder, Consumer<String> warnings) {
+    Decoding(TypedDecoder decoder, Consumer<String> warnings) {
         this.decoder = decoder;
         this.warnings = warnings;
     }
 
-    /** Returns null for a tombstone, and for bytes that name no schema. */
+    /** Returns null unless the user chose a type. */
+    @Nullable
+    RecordType type(boolean isKey) {
+        return decoder.type(isKey);
+    }
+
+    /** Returns null for a tombstone, and for bytes that stay as they are. */
     @Nullable
     Decoded decode(TopicPartition partition, Record record, boolean isKey) {
         ByteBuf bytes = isKey ? record.key() : record.value();
         Decoded decoded = bytes == null ? null : decoder.decode(partition.topic(), isKey, bytes, record.headers());
         if (decoded != null && decoded.problem() != null && ++failures <= MAX_WARNINGS) {
-            warnings.accept(Escapes.line("cannot decode the %s at offset %d of %s with schema %s: %s"
+            warnings.accept(Escapes.line("cannot decode the %s at offset %d of %s%s: %s"
                     .formatted(
                             isKey ? "key" : "value",
                             record.offset(),
                             partition,
-                            decoded.schemaId(),
+                            type(isKey) == null ? " with schema " + decoded.schemaId() : "",
                             decoded.problem())));
             if (failures == MAX_WARNINGS) {
                 warnings.accept("further failures are not reported; --json gives each one's reason");
@@ -56,7 +63,7 @@ final class Decoding {
         return decoded;
     }
 
-    /** Returns the JSON, or hex after a failure, or the bytes themselves if they name no schema. */
+    /** Returns the type's text or the schema's JSON, or hex after a failure, or else the bytes themselves. */
     @Nullable
     ByteBuf text(TopicPartition partition, Record record, boolean isKey) {
         ByteBuf bytes = isKey ? record.key() : record.value();
@@ -64,7 +71,11 @@ final class Decoding {
         if (decoded == null) {
             return bytes;
         }
-        return Unpooled.copiedBuffer(
-                decoded.json() == null ? "0x" + ByteBufUtil.hexDump(bytes) : decoded.json(), UTF_8);
+        String json = decoded.json();
+        if (json == null) {
+            return Unpooled.copiedBuffer("0x" + ByteBufUtil.hexDump(bytes), UTF_8);
+        }
+        // The text of a type has no quotes of its own.
+        return Unpooled.copiedBuffer(type(isKey) == null ? json : json.replace("\"", ""), UTF_8);
     }
 }

@@ -41,6 +41,24 @@ final class JsonLines {
         return whole.toByteArray();
     }
 
+    /** Whether a line looks like the first of an indented object or array. */
+    static boolean isUnfinished(byte[] line) {
+        int start = 0;
+        int end = line.length - 1;
+        while (start <= end && (line[start] == ' ' || line[start] == '\t')) {
+            start++;
+        }
+        while (start < end && (line[end] == ' ' || line[end] == '\t')) {
+            end--;
+        }
+        if (start > end || line[end] == '}' || line[end] == ']') {
+            return false;
+        }
+        // A line of a log may also open a bracket, but does not end like this.
+        boolean opens = line[start] == '{' || (line[start] == '[' && "[{,".indexOf(line[end]) >= 0);
+        return opens && new JsonLines().continuesAfter(line, start);
+    }
+
     private boolean continuesAfter(byte[] line, int from) {
         boolean inString = false;
         for (int i = from; i < line.length; i++) {

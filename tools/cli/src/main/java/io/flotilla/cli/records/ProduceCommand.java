@@ -1,7 +1,6 @@
 package io.flotilla.cli.records;
 
 import io.flotilla.cli.options.BootstrapOption;
-import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.Amounts;
@@ -13,16 +12,14 @@ import io.flotilla.client.topics.Topics;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.Subjects;
 import io.flotilla.wire.record.Compression;
-import io.flotilla.wire.record.RecordHeader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.ObjLongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,33 +55,17 @@ public final class ProduceCommand implements Runnable {
     @Mixin
     private RegistryOptions registry;
 
-    @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic's name.")
     private String topic;
 
-    @Option(
-            names = {"-k", "--key-separator"},
-            paramLabel = "TEXT",
-            description =
-                    "What stands before this in a line is the record's key; \\t is a tab. Blank lines are skipped, and"
-                            + " other lines without it are refused.")
-    private String keySeparator;
+    @Parameters(
+            index = "1..*",
+            paramLabel = "FILE",
+            description = "With --whole, files to write instead of the standard input.")
+    private List<Path> files = new ArrayList<>();
 
-    @Option(
-            names = {"-Z", "--tombstones"},
-            description = "Write an empty value as null, which deletes its key from a compacted topic. Needs -k.")
-    private boolean tombstones;
-
-    @Option(
-            names = {"-H", "--header"},
-            paramLabel = "NAME=VALUE",
-            description = "Add this header to every record; may be repeated. Also takes a JSON object of headers.")
-    private List<String> headerOptions = new ArrayList<>();
-
-    @Option(
-            names = "--partition",
-            paramLabel = "N",
-            description = "Write to this partition (default: by the key's hash).")
-    private Integer partition;
+    @Mixin
+    private RecordInput input;
 
     @Option(
             names = "--partitioner",
@@ -94,18 +75,9 @@ public final class ProduceCommand implements Runnable {
     private Partitioning partitioning = Partitioning.JAVA;
 
     @Option(
-            names = "--json",
-            description =
-                    "Each line is a record as `consume --json` prints it: value, and optionally key, headers and"
-                            + " timestamp. Headers may also be an object of names and values. A null value is a tombstone; keyBase64 and valueBase64 carry bytes. The fields topic and"
-                            + " offset are ignored, and partition counts only with --keep-partitions. Records of aborted transactions are skipped; one of an open transaction stops the command.")
-    private boolean json;
-
-    @Option(names = "--keep-partitions", description = "With --json, write each record to the partition that it names.")
-    private boolean keepPartitions;
-
-    @Option(names = "--raw", description = "Split the input at each LF, and change, skip or check nothing else.")
-    private boolean raw;
+            names = "--whole",
+            description = "Write the whole input, or each FILE, as one record with its bytes unchanged.")
+    private boolean whole;
 
     @Option(
             names = "--acks",
@@ -146,12 +118,8 @@ public final class ProduceCommand implements Runnable {
             description = "Each key is JSON; encode it with this subject's newest schema.")
     private String keySubject;
 
-    private final List<RecordHeader> headers = new ArrayList<>();
-
     /** By what they encode: key or value. */
     private final Map<String, Encoding> encodings = new TreeMap<>();
-
-    private byte[] separator;
 
     /** The records of aborted transactions that were skipped. */
     private long aborted;
@@ -194,14 +162,15 @@ public final class ProduceCommand implements Runnable {
         checkUsage();
         loadSchemas();
         try (KafkaClient client = cluster.connect()) {
-            LineReader lines = new LineReader(in, raw);
-            // Before the topic is created, so that refused input leaves nothing behind.
-            byte[] first = raw ? lines.next() : TextLines.first(lines);
-            if (first != null && (json || !encodings.isEmpty())) {
-                first = completeJson(first, lines);
-                parse(first, 1);
+            if (whole) {
+                WholeFiles wholes = new WholeFiles(files, in, bytes -> parse(bytes, 1));
+                produce(client, (producer, check) -> {
+                    wholes.write(producer, record -> check.accept(record, 1));
+                    return true;
+                });
+            } else {
+                produceLines(client);
             }
-            produce(client, first, lines);
         } catch (IOException e) {
             throw LineWriter.unreadable(e);
         }
@@ -209,36 +178,20 @@ public final class ProduceCommand implements Runnable {
 
     private void checkUsage() {
         Usage usage = new Usage(spec);
-        usage.requireAtMostOne("--json", "--key-separator");
-        usage.requireAtMostOne("--partition", "--keep-partitions", "--partitioner");
-        usage.require(!tombstones || keySeparator != null, "--tombstones needs --key-separator");
-        usage.require(!keepPartitions || json, "--keep-partitions needs --json");
-        usage.require(partition == null || partition >= 0, "--partition must be 0 or more");
+        input.check(usage);
+        usage.requireAtMostOne("--whole", "--key-separator");
+        usage.require(
+                whole || files.isEmpty(),
+                "a FILE needs --whole, which makes it one record; to write its lines, use < FILE");
         encode |= subject != null;
         usage.require(
                 encode || usage.given("--schema-version", "--message") == 0,
                 "--schema-version and --message need --encode");
         usage.require(encode || keySubject != null || usage.given("--registry") == 0, "--registry needs --encode");
-        usage.require(
-                keySubject == null || json || keySeparator != null, "--key-subject needs --key-separator or --json");
+        usage.require(keySubject == null || input.hasKeys(), "--key-subject needs --key-separator, --key or --json");
+        usage.requireAtMostOne("--key-subject", "--key-type");
+        usage.require(!encode || usage.given("--value-type") == 0, "--value-type excludes --encode and --subject");
         usage.requirePositive("--schema-version", schemaVersion, Integer.MAX_VALUE);
-        if (keySeparator != null) {
-            separator = keySeparator.replace("\\t", "\t").getBytes(StandardCharsets.UTF_8);
-        }
-        for (String header : headerOptions) {
-            if (header.startsWith("{") && header.endsWith("}")) {
-                try {
-                    headers.addAll(RecordJson.readHeaders(header));
-                    continue;
-                } catch (IllegalArgumentException e) {
-                    // It may still be NAME=VALUE.
-                    usage.require(header.contains("=") && !header.startsWith("{\""), "--header: " + e.getMessage());
-                }
-            }
-            int equals = header.indexOf('=');
-            usage.require(equals > 0, "--header takes NAME=VALUE, but was '" + header + "'");
-            headers.add(RecordHeader.of(header.substring(0, equals), header.substring(equals + 1)));
-        }
     }
 
     private void loadSchemas() {
@@ -261,56 +214,81 @@ public final class ProduceCommand implements Runnable {
         }
     }
 
-    private void produce(KafkaClient client, byte[] first, LineReader lines) {
+    private void produceLines(KafkaClient client) throws IOException {
+        LineReader lines = new LineReader(in, input.isRaw());
+        // Before the topic is created, so that refused input leaves nothing behind.
+        byte[] line = input.isRaw() ? lines.next() : TextLines.first(lines);
+        byte[] first = line == null ? null : input.complete(line, lines, encode);
+        if (first != null && (input.isParsed() || !encodings.isEmpty())) {
+            parse(first, 1);
+        }
+        produce(client, (producer, check) -> {
+            try (Interruption interruption =
+                    new Interruption(text -> text.lines().forEach(one -> say("flotilla: " + one)))) {
+                new LineWriter(lines, producer, interruption).write(first, checking(lines, check));
+                return !interruption.isStopping();
+            }
+        });
+    }
+
+    /** Where the records come from. */
+    private interface Source {
+        /** Writes them all, each after the check has seen it and its line. Returns false if a signal ended that. */
+        boolean write(Producer producer, ObjLongConsumer<NewRecord> check);
+    }
+
+    private void produce(KafkaClient client, Source source) {
         boolean isNew = !new Topics(client).exists(topic);
-        try (Producer producer = new Producer(client, topic, acks.code, compression);
-                Interruption interruption =
-                        new Interruption(text -> text.lines().forEach(line -> say("flotilla: " + line)))) {
+        try (Producer producer = new Producer(client, topic, acks.code, compression)) {
             producer.partitionBy(partitioning);
             if (isNew) {
                 say("Created topic " + topic + " with " + Amounts.count(producer.partitions(), "partition")
                         + ", because it did not exist");
             }
-            TopicCheck topicCheck = new TopicCheck(client, producer, topic, partitioning, this::warn);
+            TopicCheck topicCheck = new TopicCheck(client, producer, topic, partitioning, input.keyType(), this::warn);
+            boolean complete;
             try (SubjectCheck subjectCheck = new SubjectCheck(topic, () -> registry.find(cluster), this::warn)) {
-                new LineWriter(lines, producer, interruption).write(first, checking(lines, subjectCheck, topicCheck));
+                complete = source.write(producer, (record, line) -> {
+                    subjectCheck.check(record, line);
+                    topicCheck.check(record, line);
+                });
             }
             if (aborted > 0) {
                 warn("skipped " + Amounts.count(aborted, "record") + " of aborted transactions");
             }
-            if (!interruption.isStopping()) {
+            if (complete) {
                 say("Wrote " + Amounts.count(producer.acknowledged(), "record") + " to " + topic);
             }
         }
     }
 
-    private LineWriter.Parser checking(LineReader lines, SubjectCheck subjectCheck, TopicCheck topicCheck) {
+    private LineWriter.Parser checking(LineReader lines, ObjLongConsumer<NewRecord> check) {
         return new LineWriter.Parser() {
+            private boolean watchesForFragments = !encode && input.splitsJson();
+
             @Override
             public byte[] complete(byte[] line) throws IOException {
-                return completeJson(line, lines);
+                return input.complete(line, lines, encode);
             }
 
             @Override
             public NewRecord record(byte[] text, long line) {
                 NewRecord record = parse(text, line);
-                if (record != null) {
-                    subjectCheck.check(record, line);
-                    topicCheck.check(record, line);
-                } else if (!TextLines.isBlank(text)) {
-                    aborted++;
+                if (record == null) {
+                    aborted += TextLines.isBlank(text) ? 0 : 1;
+                    return null;
                 }
+                if (watchesForFragments && record.value() != null && JsonLines.isUnfinished(record.value())) {
+                    watchesForFragments = false;
+                    warn(
+                            "line " + line
+                                    + " starts JSON that it does not finish, but each line becomes a record of its own;"
+                                    + " write the input as one record with --whole, or put each document on one line with `jq -c .`");
+                }
+                check.accept(record, line);
                 return record;
             }
         };
-    }
-
-    private byte[] completeJson(byte[] line, LineReader lines) throws IOException {
-        if (raw || !(json || encode)) {
-            return line;
-        }
-        int at = keySeparator == null ? 0 : indexOf(separator, line);
-        return at < 0 ? line : JsonLines.complete(line, keySeparator == null ? 0 : at + separator.length, lines);
     }
 
     private void warn(String warning) {
@@ -324,54 +302,10 @@ public final class ProduceCommand implements Runnable {
 
     /** Returns the record of a line, or null if it is blank or aborted. */
     private NewRecord parse(byte[] line, long number) {
-        NewRecord record = encode && TextLines.isBlank(line) ? null : split(line, number);
+        NewRecord record = encode && TextLines.isBlank(line) ? null : input.record(line, number, encodings.keySet());
         for (Encoding encoding : encodings.values()) {
             record = record == null ? null : encoding.encode(record, number);
         }
         return record;
-    }
-
-    private NewRecord split(byte[] line, long number) {
-        if (json) {
-            return TextLines.isBlank(line) ? null : parseJson(line, number);
-        }
-        if (keySeparator == null) {
-            return new NewRecord(null, line, headers, partition, null);
-        }
-        int at = indexOf(separator, line);
-        if (at < 0 && !raw && TextLines.isBlank(line)) {
-            return null;
-        }
-        if (at < 0) {
-            throw new CommandException("line " + number + " has no key separator '" + keySeparator + "'");
-        }
-        byte[] value = Arrays.copyOfRange(line, at + separator.length, line.length);
-        return new NewRecord(
-                Arrays.copyOf(line, at), tombstones && value.length == 0 ? null : value, headers, partition, null);
-    }
-
-    private NewRecord parseJson(byte[] line, long number) {
-        try {
-            NewRecord read = RecordJson.read(line, encodings.keySet());
-            if (read == null) {
-                return null;
-            }
-            List<RecordHeader> all =
-                    Stream.concat(read.headers().stream(), headers.stream()).toList();
-            return new NewRecord(
-                    read.key(), read.value(), all, keepPartitions ? read.partition() : partition, read.timestamp());
-        } catch (IllegalArgumentException e) {
-            throw new CommandException("line " + number + " is not a JSON record: " + e.getMessage());
-        }
-    }
-
-    private static int indexOf(byte[] part, byte[] line) {
-        for (int at = 0; at <= line.length - part.length; at++) {
-            if (part.length == 0
-                    || (line[at] == part[0] && Arrays.equals(line, at, at + part.length, part, 0, part.length))) {
-                return at;
-            }
-        }
-        return -1;
     }
 }

@@ -12,6 +12,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Outcome;
+import io.flotilla.client.records.RecordType;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -22,6 +23,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,8 +71,8 @@ final class RecordJson {
         if (outcome != Outcome.COMMITTED) {
             fields.put(Outcome.FIELD, outcome.mark());
         }
-        put(fields, "key", record.key(), decoding == null ? null : decoding.decode(partition, record, true));
-        put(fields, "value", record.value(), decoding == null ? null : decoding.decode(partition, record, false));
+        put(fields, partition, record, true, decoding);
+        put(fields, partition, record, false, decoding);
         List<Map<String, @Nullable Object>> headers = new ArrayList<>();
         for (RecordHeader header : record.headers()) {
             Map<String, @Nullable Object> pair = Json.object("key", header.key());
@@ -91,12 +93,23 @@ final class RecordJson {
     }
 
     private static void put(
-            Map<String, @Nullable Object> fields, String name, @Nullable ByteBuf bytes, @Nullable Decoded decoded) {
+            Map<String, @Nullable Object> fields,
+            TopicPartition partition,
+            Record record,
+            boolean isKey,
+            @Nullable Decoding decoding) {
+        String name = isKey ? "key" : "value";
+        ByteBuf bytes = isKey ? record.key() : record.value();
+        Decoded decoded = decoding == null ? null : decoding.decode(partition, record, isKey);
+        RecordType type = decoding == null ? null : decoding.type(isKey);
         if (decoded == null) {
             put(fields, name, bytes);
         } else if (decoded.json() == null) {
             fields.put(name + "Base64", Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(bytes)));
-            fields.put(name + "Error", "schema " + decoded.schemaId() + ": " + decoded.problem());
+            fields.put(name + "Error", (type == null ? "schema " + decoded.schemaId() + ": " : "") + decoded.problem());
+        } else if (type != null) {
+            fields.put(name, new Json.Raw(decoded.json()));
+            fields.put(name + "Type", type.toString());
         } else {
             String id = decoded.schemaId();
             Map<String, @Nullable Object> schema =
@@ -124,11 +137,12 @@ final class RecordJson {
 
     /**
      * @param encoded which of {@code key} and {@code value} to return as JSON
+     * @param types by {@code key} and {@code value}, the types of those that the line neither gives a type nor has as Base64
      * @return null for a record of an aborted transaction
      * @throws IllegalArgumentException if the line is not a record; the message says why
      */
-    static @Nullable NewRecord read(byte[] line, Set<String> encoded) {
-        return parse(line, encoded, RecordJson::record).orElse(null);
+    static @Nullable NewRecord read(byte[] line, Set<String> encoded, Map<String, RecordType> types) {
+        return parse(line, encoded, json -> json.record(new HashMap<>(types))).orElse(null);
     }
 
     /** Reads an object of headers. Throws {@link IllegalArgumentException} for anything else. */
@@ -155,7 +169,7 @@ final class RecordJson {
         }
     }
 
-    private Optional<NewRecord> record() throws IOException {
+    private Optional<NewRecord> record(Map<String, RecordType> types) throws IOException {
         require(
                 parser.nextToken() == JsonToken.START_OBJECT,
                 "expected an object such as {\"key\": \"k\", \"value\": \"v\"}");
@@ -168,7 +182,11 @@ final class RecordJson {
         Outcome outcome = Outcome.COMMITTED;
         for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
             boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;
+            if (field.endsWith("Base64")) {
+                types.remove(field.replace("Base64", ""));
+            }
             switch (field) {
+                case "keyType", "valueType" -> types.put(field.replace("Type", ""), type(field));
                 case "key", "keyBase64" -> key = data(field);
                 case "value", "valueBase64" -> {
                     value = data(field);
@@ -201,7 +219,20 @@ final class RecordJson {
                         + " \"Committed only\", or remove the field 'transaction'");
         return outcome == Outcome.ABORTED
                 ? Optional.empty()
-                : Optional.of(new NewRecord(key, value, headers, partition, timestamp));
+                : Optional.of(new NewRecord(
+                        typed(key, types.get("key")), typed(value, types.get("value")), headers, partition, timestamp));
+    }
+
+    private RecordType type(String field) throws IOException {
+        require(!encoded.contains(field.replace("Type", "")), "a schema cannot encode what has a " + field);
+        return RecordType.named(parser.getText())
+                .orElseThrow(
+                        () -> new IllegalArgumentException(field + " must be one of " + List.of(RecordType.values())));
+    }
+
+    /** Throws {@link IllegalArgumentException} for text of another type. A string keeps its bytes, whatever their encoding. */
+    static byte @Nullable [] typed(byte @Nullable [] text, @Nullable RecordType type) {
+        return text == null || type == null || type == RecordType.STRING ? text : type.encode(new String(text, UTF_8));
     }
 
     private List<RecordHeader> headers() throws IOException {

@@ -13,6 +13,7 @@ import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class RecordJsonTest {
                     false,
                     out);
 
-            NewRecord read = RecordJson.read(out.toByteArray(), Set.of());
+            NewRecord read = RecordJson.read(out.toByteArray(), Set.of(), Map.of());
 
             assertThat(out.toString(UTF_8)).hasLineCount(1);
             assertThat(read.key()).isEqualTo(key);
@@ -56,7 +57,8 @@ class RecordJsonTest {
             {"value": 1.50}                           | 1.50
             """)
     void aValueThatIsNotAStringStaysAsWritten(String line, String value) {
-        assertThat(RecordJson.read(line.getBytes(UTF_8), Set.of()).value()).isEqualTo(value.getBytes(UTF_8));
+        assertThat(RecordJson.read(line.getBytes(UTF_8), Set.of(), Map.of()).value())
+                .isEqualTo(value.getBytes(UTF_8));
     }
 
     @ParameterizedTest
@@ -74,7 +76,7 @@ class RecordJsonTest {
             {"value": 1, "headers": [{}]}    | headers must be an array
             """)
     void saysWhatIsWrongWithALine(String line, String message) {
-        assertThatThrownBy(() -> RecordJson.read(line.getBytes(UTF_8), Set.of()))
+        assertThatThrownBy(() -> RecordJson.read(line.getBytes(UTF_8), Set.of(), Map.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
     }

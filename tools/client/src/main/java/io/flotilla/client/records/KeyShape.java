@@ -2,6 +2,7 @@ package io.flotilla.client.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.client.Amounts;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,20 +36,21 @@ record KeyShape(String description, String types, BiPredicate<byte[], RecordType
         return fixedSize(keys, RecordType.INT64, "int64 or double")
                 .or(() -> fixedSize(keys, RecordType.INT32, "int32 or float"))
                 .or(() -> fixedSize(keys, RecordType.INT16, "int16"))
+                .or(() -> fixedSize(keys, RecordType.BOOLEAN, "boolean"))
                 .or(() -> most(keys, key -> !isText(key))
                         ? Optional.of(new KeyShape("binary", "", (key, type) -> !isText(key, type)))
                         : Optional.empty());
     }
 
-    private static Optional<KeyShape> fixedSize(List<byte[]> keys, RecordType number, String types) {
-        int size = number.size();
+    private static Optional<KeyShape> fixedSize(List<byte[]> keys, RecordType sized, String types) {
+        int size = sized.size();
         if (!most(keys, key -> key.length == size)) {
             return Optional.empty();
         }
         // The bytes of a large number may happen to be text.
         boolean someAreText = keys.stream().anyMatch(key -> key.length == size && isText(key));
         return Optional.of(new KeyShape(
-                size + " bytes of binary",
+                Amounts.count(size, "byte") + " of binary",
                 types,
                 (key, type) -> key.length == size
                         ? someAreText || !isText(key, type)
@@ -86,10 +88,15 @@ record KeyShape(String description, String types, BiPredicate<byte[], RecordType
         return (type == RecordType.STRING || type == RecordType.UUID) && isText(key);
     }
 
+    /** Runs for each key that is produced, so it decodes only what is not ASCII. */
     private static boolean isText(byte[] key) {
-        return RecordType.STRING
-                .decode(key)
-                .filter(text -> text.chars().noneMatch(c -> Character.isISOControl(c) && "\t\r\n".indexOf(c) < 0))
-                .isPresent();
+        boolean ascii = true;
+        for (byte b : key) {
+            if (b >= 0 && b < ' ' && b != '\t' && b != '\r' && b != '\n') {
+                return false;
+            }
+            ascii &= b >= 0;
+        }
+        return ascii || RecordType.STRING.decode(key).isPresent();
     }
 }
