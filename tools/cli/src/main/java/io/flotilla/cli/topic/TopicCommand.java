@@ -27,6 +27,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,13 +105,26 @@ public final class TopicCommand implements Runnable {
                     out().println("Topic " + name + " exists; its partitions and settings are unchanged");
                     return;
                 }
-                out().printf(
-                                "Created topic %s: %s, replication factor %d%n",
-                                name, Amounts.count(created.numPartitions(), "partition"), created.replicationFactor());
-                warnOfTwoReplicas(created.replicationFactor(), spec);
+                printCreated(created, partitions, replicationFactor);
                 new HoldWarnings(client, name, spec).ofUnknownGroups(settings.get(RetentionHolder.SETTING));
             });
         }
+    }
+
+    /** Brokers report -1 for both numbers to a user who may not describe the topic's settings. Then only what was asked for is known. */
+    private void printCreated(CreateTopicsResponse.Topic created, Integer askedPartitions, Integer askedFactor) {
+        int partitions =
+                askedPartitions == null || created.numPartitions() > 0 ? created.numPartitions() : askedPartitions;
+        int factor = askedFactor == null || created.replicationFactor() > 0 ? created.replicationFactor() : askedFactor;
+        StringJoiner known = new StringJoiner(", ", ": ", "").setEmptyValue("");
+        if (partitions > 0) {
+            known.add(Amounts.count(partitions, "partition"));
+        }
+        if (factor > 0) {
+            known.add("replication factor " + factor);
+        }
+        out().println("Created topic " + created.name() + known);
+        warnOfTwoReplicas(factor, spec);
     }
 
     static void warnOfTwoReplicas(int replicationFactor, CommandSpec command) {

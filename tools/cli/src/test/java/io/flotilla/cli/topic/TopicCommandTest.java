@@ -48,6 +48,32 @@ class TopicCommandTest extends CommandFixture {
     }
 
     @Test
+    void createPrintsOnlyWhatItKnowsToAUserWhoMayNotDescribe() throws IOException {
+        try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
+            kafka.on(ApiKey.CREATE_TOPICS, CreateTopicsRequest.class, request -> CreateTopicsResponse.builder()
+                    .topics(List.of(CreateTopicsResponse.Topic.builder()
+                            .name("orders")
+                            .numPartitions(-1)
+                            .replicationFactor((short) -1)
+                            .build()))
+                    .build());
+            assertThat(flotilla("topic", "create", "orders", "-b", kafka.bootstrap()))
+                    .isZero();
+            assertThat(flotilla("topic", "create", "orders", "-p", "4", "-b", kafka.bootstrap()))
+                    .isZero();
+            assertThat(flotilla("topic", "create", "orders", "-r", "2", "-b", kafka.bootstrap()))
+                    .isZero();
+
+            assertThat(out().lines())
+                    .containsExactly(
+                            "Created topic orders",
+                            "Created topic orders: 4 partitions",
+                            "Created topic orders: replication factor 2");
+            assertThat(err()).contains("2 replicas survive no failure");
+        }
+    }
+
+    @Test
     void ifNotExistsAcceptsAnExistingTopicButNoOtherError() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
             kafka.on(
