@@ -278,7 +278,7 @@ public final class Flotilla implements Runnable, Environment {
         PrintWriter err = command.getErr();
         err.println("flotilla: " + e.getMessage());
         if (e instanceof CommandLine.UnmatchedArgumentException typo) {
-            TypoHints.print(typo);
+            TypoHints.print(typo, Flotilla::commandTree);
         }
         boolean group = !command.getSubcommands().isEmpty();
         if (group) {
