@@ -88,4 +88,5 @@
     </section>
     @if(model.verdict().history() != null)@template.groups.rebalances(history = model.verdict().history())@endif
   </div>
+  @template.groups.unread(visit = visit, group = group)
 `)

@@ -14,6 +14,7 @@ import io.flotilla.itests.harness.TestCertificates;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.testing.FreePorts;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +145,29 @@ class ConsoleBrowserTest {
             browser.click("Resume");
             browser.submit("Resume group");
             Await.untilAsserted(() -> assertThat(member.values()).containsExactly("parcels-2"));
+        }
+    }
+
+    @Test
+    void deletesTheOffsetsOfATopicThatARunningGroupHasLeft() throws Exception {
+        String group = "movers " + MARKUP;
+        TopicPartition kept = topicWithGroup("crates", group);
+        topicWithGroup("barrels", group);
+        try (PollingMember member = PollingMember.of(clients, group, "crates", Map.of());
+                Admin admin = clients.admin()) {
+            Await.until("it has joined", () -> !member.assignment().isEmpty());
+            browser.open(console + "/group?id=" + URLEncoder.encode(group, UTF_8));
+            assertThat(browser.find("select[name=topic]").getText().strip()).isEqualTo("barrels");
+            browser.submit("Delete offsets…");
+            browser.awaitText("Group " + group + " loses its offsets in 1 partition of topic barrels");
+            assertThat(browser.driver().findElements(By.id("injected"))).isEmpty();
+            assertThat(committed(admin, group)).hasSize(2);
+
+            browser.type("confirm", "barrels");
+            browser.submit("Delete offsets");
+
+            assertThat(committed(admin, group)).containsOnlyKeys(kept);
+            assertThat(browser.text()).contains("Deleted the offsets").doesNotContain("Topics that no member reads");
         }
     }
 

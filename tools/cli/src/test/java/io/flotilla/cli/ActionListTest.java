@@ -24,7 +24,7 @@ class ActionListTest {
     private static final String HARMLESS_COMMANDS = """
             # They only read.
             cluster health, cluster config get, cluster pids, cluster status, broker list, topic verify-remote, topic verify-table
-            topic describe, topic explain, topic list, schema list, schema get, schema check, group describe, group explain, group list
+            topic describe, topic explain, topic list, schema list, schema get, schema check, group describe, group explain, group export, group list
             transaction describe, transaction list, client list, client subscription list, partition verify, partition explain, mirror check, mirror verify
             mirror list, mirror status, backup status, backup verify, user list, acl explain, acl list, quota list, export, log dump
             log verify, profile list, profile show, completion, debug bundle, version, help

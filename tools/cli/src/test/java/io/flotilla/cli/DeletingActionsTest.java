@@ -149,6 +149,7 @@ class DeletingActionsTest {
                         "skips about 4 records",
                         "group seek @-share --create share -t @ --to-start"),
                 new Action("group delete @", "about 3 records left to read"),
+                new Action("group delete-offsets @ -t @", "1 partition of topic @, where it has about 3 records left"),
                 new Action("group pause @-new", "has no offset in [@-0]"),
                 new Action("transaction abort @", "the open transaction of @ has written to 1 partition"));
     }
@@ -183,6 +184,11 @@ class DeletingActionsTest {
                         "newest record of each key"),
                 new Form("/group/seek", "id=@&to=end", "/group/seek?id=@&to=end", "skips about 3 records"),
                 new Form("/group/delete", "id=@", "/group/delete?id=@", "about 3 records left to read"),
+                new Form(
+                        "/group/delete-offsets",
+                        "id=@&topic=@",
+                        "/group/delete-offsets?id=@&topic=@",
+                        "about 3 records left to read"),
                 new Form("/group/pause", null, "/group/pause?id=@-new", "has no offset in [@-0]"),
                 new Form("/transaction/abort", "id=@", "/transaction/abort?id=@", "the open transaction of @"));
     }

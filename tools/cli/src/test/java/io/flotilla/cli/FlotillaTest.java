@@ -75,11 +75,11 @@ class FlotillaTest extends CommandFixture {
             partition explain orders                 | 'orders' is not a partition; write TOPIC-N, such as orders-0
             partition explain orders-x               | 'orders-x' is not a partition
             partition explain -1                     | TOPIC-N
-            group                                    | Say what to do: list, describe, explain, alter, pause, resume, seek, redrive or delete.
+            group                                    | Say what to do: list, describe, explain, alter, pause, resume, seek, export, redrive, delete-offsets or delete.
             group list --type queue                  | 'queue' is not allowed; use one of
             group describe g --members --settings    | exclude each other
             group alter g                            | Say what to change
-            group seek g                             | Give exactly one of --to-start, --to-end, --to-time, --to-offset, --shift-by.
+            group seek g                             | Give exactly one of --to-start, --to-end, --to-time, --to-offset, --shift-by, --from-file.
             group seek g --to-start --to-offset 1    | Give exactly one of
             group seek g --to-offset -1              | --to-offset must be 0 or more
             group seek g --to-time yesterday         | 'yesterday' is not a time; write 2026
@@ -124,6 +124,28 @@ class FlotillaTest extends CommandFixture {
                 .isEqualTo(2);
         assertThat(err()).contains(message).doesNotContain("Exception");
         assertThat(out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            topic delte t      | The closest command deletes data. Read first: flotilla topic delete --help
+            group rm g         | The closest command deletes data. Read first: flotilla group delete --help
+            topic ls           | Did you mean: flotilla topic list?
+            acl ls --json      | Did you mean: flotilla acl list?
+            topic LIST         | Did you mean: flotilla topic list?
+            topic lsit         | Did you mean: flotilla topic list?
+            topic desc t       | Did you mean: flotilla topic describe?
+            topic details t    | Did you mean: flotilla topic describe?
+            topic consume t    | Did you mean: flotilla consume?
+            topic prodcue t    | Did you mean: flotilla produce?
+            group reset g      | Did you mean: flotilla group seek?
+            health             | Did you mean: flotilla cluster health?
+            cluster get        | Did you mean: flotilla cluster config get?
+            topic frobnicate   | Usage: flotilla topic
+            """)
+    void aMistypedCommandGetsTheOneHintThatFits(String arguments, String hint) {
+        assertThat(flotilla(arguments.split(" "))).isEqualTo(2);
+        assertThat(err().lines().toList().get(1)).startsWith(hint);
     }
 
     @ParameterizedTest

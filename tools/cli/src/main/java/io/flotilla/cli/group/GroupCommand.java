@@ -35,7 +35,9 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             GroupDeleteCommand.class,
+            GroupDeleteOffsetsCommand.class,
             GroupExplainCommand.class,
+            GroupExportCommand.class,
             GroupRedriveCommand.class,
             GroupSeekCommand.class
         })
@@ -48,7 +50,7 @@ public final class GroupCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Say what to do: list, describe, explain, alter, pause, resume, seek, redrive or delete.");
+                "Say what to do: list, describe, explain, alter, pause, resume, seek, export, redrive, delete-offsets or delete.");
     }
 
     @Command(name = "list", description = "List the groups.")

@@ -21,8 +21,8 @@ import io.flotilla.client.groups.Seek;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.wire.message.ReturnProgress;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -51,14 +52,17 @@ import picocli.CommandLine.Spec;
             "A group with members must be paused, or needs --live. A share group forgets what it has acknowledged in these partitions."
         })
 final class GroupSeekCommand implements Runnable {
+    static final String NO_MATCH =
+            "no group with offsets matches; a pattern must match the whole id, as in 'report-.*'";
+
     @Spec
     private CommandSpec spec;
 
     @Mixin
     private BootstrapOption cluster;
 
-    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups' ids.")
-    private List<String> ids;
+    @Parameters(paramLabel = "GROUP", description = "The groups' ids (default with --from-file: all that it names).")
+    private List<String> ids = new ArrayList<>();
 
     @Option(
             names = "--regex",
@@ -86,6 +90,12 @@ final class GroupSeekCommand implements Runnable {
             paramLabel = "N",
             description = "By N offsets from the group's offset, back if N is negative, at most to the start or end.")
     private @Nullable Long shift;
+
+    @Option(
+            names = "--from-file",
+            paramLabel = "FILE",
+            description = "To the offsets in this CSV file, from `group export` or Kafka's --export.")
+    private @Nullable Path file;
 
     @Option(
             names = "--backward-only",
@@ -124,26 +134,39 @@ final class GroupSeekCommand implements Runnable {
     @Option(names = "--json", description = Json.HELP)
     private boolean json;
 
-    @Override
-    public void run() {
-        Usage usage = new Usage(spec);
+    private void checkOptions(Usage usage) {
+        usage.require(!ids.isEmpty() || file != null, "Missing required parameter: 'GROUP'");
         usage.require(
-                usage.given("--to-time", "--to-offset", "--shift-by") + (toStart ? 1 : 0) + (toEnd ? 1 : 0) == 1,
-                "Give exactly one of --to-start, --to-end, --to-time, --to-offset, --shift-by.");
+                usage.given("--to-time", "--to-offset", "--shift-by", "--from-file")
+                                + (toStart ? 1 : 0)
+                                + (toEnd ? 1 : 0)
+                        == 1,
+                "Give exactly one of --to-start, --to-end, --to-time, --to-offset, --shift-by, --from-file.");
         usage.require(offset == null || offset >= 0, "--to-offset must be 0 or more");
         usage.require(numbers.isEmpty() || !topics.isEmpty(), "--partition needs --topic");
-        usage.require(create == null || !topics.isEmpty(), "--create needs --topic");
+        usage.require(create == null || !topics.isEmpty() || file != null, "--create needs --topic");
+        usage.require(file == null || !regex, "--from-file takes ids, so omit --regex");
         usage.require(create == null || !live, "--live needs a group that exists, so omit --create");
         usage.require(create == null || shift == null, "--shift-by needs a group with offsets, so omit --create");
         usage.require(
                 create == null || !(regex || backwardOnly),
                 "--regex and --backward-only need groups that exist, so omit --create");
+    }
+
+    @Override
+    public void run() {
+        Usage usage = new Usage(spec);
+        checkOptions(usage);
+        OffsetFile saved = file == null ? null : OffsetFile.read(file);
+        if (saved != null && ids.isEmpty()) {
+            ids = saved.groups();
+        }
         List<Pattern> patterns = regex ? ids.stream().map(usage::pattern).toList() : List.of();
         GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
             Map<String, Seek> seeks = new LinkedHashMap<>();
             for (Group group : regex ? matches(client, patterns) : named(client)) {
-                seeks.put(group.id(), plan(client, group));
+                seeks.put(group.id(), plan(client, group, saved));
             }
             Preview preview = Preview.all(
                     seeks.values().stream().map(seek -> seek.preview(live)).toList());
@@ -169,19 +192,14 @@ final class GroupSeekCommand implements Runnable {
     }
 
     private List<Group> matches(KafkaClient client, List<Pattern> patterns) {
-        Groups groups = new Groups(client);
         Set<String> mirrors = new Mirrors(client).topicsWithCopiedGroups();
-        List<Group> matches = groups.list().stream()
-                // `mirror return` records there what it wrote, and no application reads with it.
-                .filter(group -> !ReturnProgress.isKeptIn(group.id()))
-                .filter(group -> patterns.stream().anyMatch(pattern -> pattern.matches(group.id())))
-                .flatMap(group -> groups.find(group.id()).stream())
-                .filter(group -> !partitions(client, group).isEmpty())
-                .filter(group -> !leavesToLink(group, mirrors))
-                .toList();
+        List<Group> matches = new Groups(client)
+                .matching(id -> patterns.stream().anyMatch(pattern -> pattern.matches(id))).stream()
+                        .filter(group -> !partitions(client, group).isEmpty())
+                        .filter(group -> !leavesToLink(group, mirrors))
+                        .toList();
         if (matches.isEmpty()) {
-            throw new CommandException(
-                    "no group with offsets matches; a pattern must match the whole id, as in 'report-.*'");
+            throw new CommandException(NO_MATCH);
         }
         return matches;
     }
@@ -204,23 +222,49 @@ final class GroupSeekCommand implements Runnable {
         return Group.empty(id, create);
     }
 
-    private Seek plan(KafkaClient client, Group group) {
+    private Seek plan(KafkaClient client, Group group, @Nullable OffsetFile saved) {
         if (create != null && (create == GroupType.SHARE) != (group.type() == GroupType.SHARE)) {
             throw new CommandException("group " + group.id() + " exists as a " + group.type() + " group");
         }
+        Seek seek = saved == null ? move(client, group) : restore(client, group, saved.offsets(group.id()));
+        if (!backwardOnly) {
+            return seek;
+        }
+        warnOfMissingOffsets(
+                group, seek.steps().stream().map(Seek.Step::partition).toList());
+        return seek.backwardOnly();
+    }
+
+    private Seek move(KafkaClient client, Group group) {
         List<TopicPartition> partitions = partitions(client, group);
         if (partitions.isEmpty()) {
             throw new CommandException("group " + group.id() + " has no offsets"
                     + (shift == null ? "; name the topics with --topic" : " to shift"));
         }
-        Seek seek = shift == null
+        return shift == null
                 ? Seek.plan(client, group, partitions, position())
                 : Seek.shift(client, group, partitions, shift);
-        if (!backwardOnly) {
-            return seek;
+    }
+
+    private Seek restore(KafkaClient client, Group group, SortedMap<TopicPartition, Long> offsets) {
+        if (!topics.isEmpty()) {
+            offsets.keySet().retainAll(new TreeSet<>(partitions(client, group)));
         }
-        warnOfMissingOffsets(group, partitions);
-        return seek.backwardOnly();
+        if (offsets.isEmpty()) {
+            throw new CommandException(
+                    file + " has no offsets of group " + group.id() + " in these topics and partitions");
+        }
+        // Fails at once, and with the better message, for a topic or partition that does not exist.
+        TopicPartition.nest(offsets.keySet(), TopicPartition::partition, new Topics(client)::partitions);
+        Seek seek = Seek.restore(client, group, offsets);
+        for (Seek.Step step : seek.steps()) {
+            long wanted = Objects.requireNonNull(offsets.get(step.partition()));
+            if (wanted != step.newOffset()) {
+                err().println("warning: " + step.partition() + " no longer has offset " + wanted + "; it starts at "
+                        + step.newOffset());
+            }
+        }
+        return seek;
     }
 
     private List<TopicPartition> partitions(KafkaClient client, Group group) {

@@ -14,6 +14,7 @@ import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.wire.message.ListIdleGroupsResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.ReturnProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -223,6 +225,16 @@ public final class Groups {
             }
             return inspector.drain().stream().findFirst();
         });
+    }
+
+    /** Describes the applications' groups whose ids pass a test, ordered by id. */
+    public List<Group> matching(Predicate<String> test) {
+        return list().stream()
+                .map(Listed::id)
+                // `mirror return` records there what it wrote, and no application reads with it.
+                .filter(id -> !ReturnProgress.isKeptIn(id) && test.test(id))
+                .flatMap(id -> find(id).stream())
+                .toList();
     }
 
     /** Describes a group, and fails if it does not exist. */

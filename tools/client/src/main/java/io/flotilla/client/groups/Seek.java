@@ -54,6 +54,21 @@ public final class Seek {
     }
 
     /**
+     * Plans to move a group to offsets that were saved. One whose record has been deleted since becomes the partition's start, which
+     * skips nothing more. Fails for an offset beyond the end, which suggests another cluster or topic.
+     */
+    public static Seek restore(KafkaClient client, Group group, SortedMap<TopicPartition, Long> saved) {
+        Offsets offsets = new Offsets(client);
+        return new Seek(client, group, current -> {
+            SortedMap<TopicPartition, Long> targets = new TreeMap<>(saved);
+            offsets.at(saved.keySet(), new Position.Start())
+                    .forEach((partition, start) -> targets.merge(partition, start, Math::max));
+            offsets.checkRange(targets);
+            return targets;
+        });
+    }
+
+    /**
      * Plans to move a group by a number of offsets, backwards if it is negative, but not beyond the start or end of a partition. Fails for
      * a partition in which the group has no offset.
      */

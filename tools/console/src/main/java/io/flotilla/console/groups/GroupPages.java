@@ -66,6 +66,7 @@ public final class GroupPages {
         router.post("/group/delete", GroupPages::delete);
         SeekForm.addTo(router);
         PauseForm.addTo(router);
+        DeleteOffsetsForm.addTo(router);
     }
 
     /** Writes a group's total lag, and marks one that lacks partitions. */

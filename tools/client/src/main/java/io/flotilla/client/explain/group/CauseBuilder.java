@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +53,14 @@ final class CauseBuilder {
 
     /** Adds {@code flotilla COMMAND NAME OPTIONS}, unless the name cannot be shown as it is. */
     CauseBuilder step(String purpose, String command, String name, String... options) {
+        command(command, name, options).ifPresent(line -> steps.add(new Step(purpose, line)));
+        return this;
+    }
+
+    /** Returns {@code flotilla COMMAND NAME OPTIONS}, unless the name cannot be shown as it is. */
+    static Optional<String> command(String command, String name, String... options) {
         if (UNPRINTABLE.matcher(name).find()) {
-            return this;
+            return Optional.empty();
         }
         List<String> words = new ArrayList<>(List.of("flotilla", command));
         // The command line reads a leading dash as an option, and a single @ as a file of arguments.
@@ -66,8 +73,7 @@ final class CauseBuilder {
         if (dashed) {
             words.addAll(List.of("--", word));
         }
-        steps.add(new Step(purpose, String.join(" ", words)));
-        return this;
+        return Optional.of(String.join(" ", words));
     }
 
     /** Points to the application's log, and adds the command that prints the first uncommitted records. */

@@ -175,10 +175,18 @@ final class GroupExplainer {
                 .map(track -> track.partition().topic())
                 .filter(topic -> !topics.contains(topic))
                 .distinct()
-                .forEach(topic -> notes.add("No member reads " + topic + ", but its old offsets count in the lag."));
+                .forEach(this::noteOldOffsets);
         return tracks.stream()
                 .filter(track -> topics.contains(track.partition().topic()))
                 .toList();
+    }
+
+    private void noteOldOffsets(String topic) {
+        notes.add("No member reads " + topic + ", but its old offsets count in the lag.");
+        String how = group.type() == GroupType.SHARE ? "stop the members and run" : "run";
+        CauseBuilder.command(
+                        "group delete-offsets", group.id(), (topic.startsWith("-") ? "--topic=" : "--topic ") + topic)
+                .ifPresent(command -> notes.add("To delete them, " + how + " `" + command + "`."));
     }
 
     private Outlook rebalancing(Churn churn, List<Track> tracks) {
