@@ -1,10 +1,12 @@
 @import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.records.Listing
+@import io.flotilla.console.records.RecordPages
 @import io.flotilla.console.records.TypeChoices
 @import io.flotilla.console.web.*
 @import java.util.List
 @param Visit visit
-@param Attempt<Listing> model
+@param RecordPages.Model model
+!{Attempt<Listing> listing = model.listing();}
 !{String topic = visit.text("topic"); boolean tail = !visit.text("tail").isEmpty();}
 @template.topics.frame(visit = visit, topic = topic, head = @`
   <link rel="stylesheet" href="/assets/records.css">
@@ -29,14 +31,20 @@
     <label>Values @template.ui.select(visit = visit, name = "values", submit = true, options = TypeChoices.optionsAfter("", "Auto"))</label>
     <label class="check" title="Hides the records of aborted and open transactions"><input type="checkbox" name="committed" value="1" checked="${!visit.text("committed").isEmpty()}" data-submit> Committed only</label>
     <button>Show</button>
+    <span class="break"></span>
+    @template.records.columns(visit = visit, offered = listing.failed() ? List.<String>of() : listing.get().columns().offered())
+    @if(model.subjects().isOn())
+      <%-- A script takes only the rows, and a registry that has just failed would only delay the page. --%>
+      @template.records.subjects(visit = visit, subjects = model.subjects(), offers = !visit.isFromScript() && (listing.failed() ? listing.refusal().status() == 400 : listing.get().unmarked() == null))
+    @endif
   </form>
-  @if(model.failed())
+  @if(listing.failed())
     <div class="stack">
-      <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = model.problem())</p>
+      <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = listing.problem())</p>
       <%-- A user may have the right to write but not to read. --%>
-      @if(!visit.readOnly() && model.refusal().status() == 403 && visit.may().onListedTopic(Operation.WRITE, topic))<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
+      @if(!visit.readOnly() && listing.refusal().status() == 403 && visit.may().onListedTopic(Operation.WRITE, topic))<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
     </div>
   @else
-    @template.records.results(visit = visit, listing = model.get(), tail = tail)
+    @template.records.results(visit = visit, listing = listing.get(), tail = tail)
   @endif
 `)

@@ -36,7 +36,8 @@
     <p class="notice warn" data-missing-field="${field.name()}" hidden="${listing.search().examined() == 0}">@template.ui.prose(text = field.message())</p>
   @endfor
 @endif
-<section class="card">
+!{var columns = listing.columns().names();}
+<section class="card${columns.isEmpty() ? "" : " with-columns"}">
   <header class="records-head">
     <h2 id="summary">${tail ? "Live tail, newest first" : listing.summary()}</h2>
     <div class="row">
@@ -53,11 +54,13 @@
   </header>
   <div class="task" id="download" hidden><progress aria-label="Download"></progress><span role="status"></span><button type="button">Stop and save</button></div>
   <div class="task" id="search" hidden><progress aria-label="Search"></progress><span role="status"></span><button type="button">Stop</button></div>
-  <div class="line titles" aria-hidden="true"><span>Partition · offset</span><span id="zone">Time</span><span>Key</span><span>Value</span></div>
+  <div class="line titles" aria-hidden="true"><span>Partition · offset</span><span id="zone">Time</span><span>Key</span>
+    @if(columns.isEmpty())<span>Value</span>@else<span class="cells">@for(String name : columns)<span title="${name}"><bdi>${name}</bdi></span>@endfor</span>@endif
+  </div>
   <ol class="records" id="records" data-poll="${tail ? listing.poll(visit) : null}" data-search="${search && !tail}" data-busy="${listing.busy()}"
       data-covered="${page.covered()}" data-remaining="${page.remaining()}" data-order="${listing.forward() ? "oldest first" : "newest first"}">
     @for(Found found : page.found())
-      @template.records.row(visit = visit, found = found, rendering = listing.rendering(), republish = republish)
+      @template.records.row(visit = visit, found = found, rendering = listing.rendering(), columns = columns, republish = republish)
     @endfor
     @if(tail && !listing.busy() && page.remaining() > 0 && !visit.text("seen").isEmpty())
       <li class="muted skipped">Skipped ${Formats.count(page.remaining(), "offset")} to keep up.</li>

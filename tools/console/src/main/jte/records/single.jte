@@ -15,6 +15,7 @@
         <label class="check">Key @template.ui.select(visit = visit, name = "keys", submit = true, options = TypeChoices.optionsAfter("", "Auto"))</label>
         <label class="check">Value @template.ui.select(visit = visit, name = "values", submit = true, options = TypeChoices.optionsAfter("", "Auto"))</label>
         <label class="check">Format @template.ui.select(visit = visit, name = "format", submit = true, options = List.of("json", "JSON", "text", "Text", "hex", "Hex"))</label>
+        @for(String name : io.flotilla.console.schemas.ChosenSubjects.PARAMETERS)@if(!visit.text(name).isEmpty())<input type="hidden" name="${name}" value="${visit.text(name)}">@endif@endfor
       </form>
       <a class="button" href="${Links.topic(topic)}/records?from=offset&amp;at=${found.offset()}&amp;partition=${found.partition()}${Listing.numberTypes(visit)}">Read on from here</a>
     </header>

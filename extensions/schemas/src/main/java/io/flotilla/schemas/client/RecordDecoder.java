@@ -1,5 +1,6 @@
 package io.flotilla.schemas.client;
 
+import io.flotilla.schemas.model.PayloadDecoder;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flotilla.schemas.model.InvalidDataException;
@@ -50,7 +51,7 @@ public final class RecordDecoder {
     /**
      * Exactly one of {@code json} and {@code problem} is null.
      *
-     * @param id the id or GUID that the record names
+     * @param id the id or GUID that the record names; empty from a {@link SubjectDecoder}
      * @param schema null if the lookup failed
      * @param ambiguity see {@link Schema#ambiguity}
      * @param otherForms see {@link Schema#otherForms}; it reads the data again
@@ -118,20 +119,18 @@ public final class RecordDecoder {
         String id = known.version().id() < 0
                 ? name(key.id())
                 : Integer.toString(known.version().id());
+        return decode(id, known.version(), known.schema(), payload);
+    }
+
+    static Result decode(String id, SchemaVersion version, PayloadDecoder schema, ByteBuffer payload) {
         try {
-            return new Result(
-                    id,
-                    known.version(),
-                    known.schema().decode(payload),
-                    null,
-                    known.schema().ambiguity(payload),
-                    () -> otherForms(known.schema(), payload));
+            return new Result(id, version, schema.decode(payload), null, schema.ambiguity(payload), () -> otherForms(schema, payload));
         } catch (InvalidDataException e) {
-            return new Result(id, known.version(), null, String.valueOf(e.getMessage()), null, List::of);
+            return new Result(id, version, null, String.valueOf(e.getMessage()), null, List::of);
         }
     }
 
-    private static List<String> otherForms(Schema schema, ByteBuffer payload) {
+    private static List<String> otherForms(PayloadDecoder schema, ByteBuffer payload) {
         try {
             return schema.otherForms(payload);
         } catch (InvalidDataException tooLarge) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>payload</i> is what follows the schema id in a record; Protobuf's starts with the message indexes. No method moves its position.
  */
-public interface Schema {
+public interface Schema extends PayloadDecoder {
     SchemaType type();
 
     /** The schema as printed after parsing. Two texts are the same schema if this and their references are equal. */
@@ -45,17 +45,13 @@ public interface Schema {
     /** Why this schema cannot read what the other, of the same type, writes; empty if it can. At most 100 reasons. */
     List<Incompatibility> problemsReading(Schema writer);
 
-    /** Returns the payload as one line of JSON. */
-    String decode(ByteBuffer payload) throws InvalidDataException;
-
-    /** Returns other JSON for the payload, in which a search finds what {@link #decode} omits or spells differently. */
-    default List<String> otherForms(ByteBuffer payload) throws InvalidDataException {
-        return List.of();
-    }
-
-    /** Says why {@link #decode} may take the payload for another type than its writer meant; null if the type is certain. */
-    default @Nullable String ambiguity(ByteBuffer payload) throws InvalidDataException {
-        return null;
+    /**
+     * Returns a decoder for data that was written without a registry: it has no schema id and, for Protobuf, no message indexes.
+     *
+     * @param message as for {@link #encode}
+     */
+    default PayloadDecoder bareDecoder(@Nullable String message) throws InvalidDataException {
+        return this;
     }
 
     /** Returns a new reader of payloads as typed values. Creating one takes work, so use it for many payloads. */

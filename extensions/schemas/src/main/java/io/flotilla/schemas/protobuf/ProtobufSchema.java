@@ -1,5 +1,6 @@
 package io.flotilla.schemas.protobuf;
 
+import io.flotilla.schemas.model.PayloadDecoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -141,7 +142,10 @@ public final class ProtobufSchema implements Schema {
     /** Both forms have the default values. One has the JSON names, and one the names of the {@code .proto} file. */
     @Override
     public List<String> otherForms(ByteBuffer payload) throws InvalidDataException {
-        Message message = toMessage(read(payload));
+        return otherForms(toMessage(read(payload)));
+    }
+
+    List<String> otherForms(Message message) throws InvalidDataException {
         return List.of(
                 JsonDecoder.print(message, JsonDecoder.Form.WITH_DEFAULTS, types, limits),
                 JsonDecoder.print(message, JsonDecoder.Form.AS_DECLARED, types, limits));
@@ -157,6 +161,11 @@ public final class ProtobufSchema implements Schema {
                 ? null
                 : "it is shown as a " + checked.type().getFullName() + ", but may also be a "
                         + checked.otherType().getFullName() + "; declare nested messages before map fields";
+    }
+
+    @Override
+    public PayloadDecoder bareDecoder(@Nullable String message) throws InvalidDataException {
+        return new BareMessage(this, message(message));
     }
 
     String print(Message message) throws InvalidDataException {

@@ -23,6 +23,7 @@ public sealed interface Found {
      *
      * @param value null for a tombstone
      * @param headers the first of its {@code headerCount} headers
+     * @param cells what the query's {@link Projection} took from the whole record
      */
     record Preview(
             int partition,
@@ -32,7 +33,8 @@ public sealed interface Found {
             @Nullable Excerpt value,
             List<Header> headers,
             int headerCount,
-            Outcome outcome)
+            Outcome outcome,
+ List<String> cells)
             implements Found {
         @Override
         public long nextOffset() {

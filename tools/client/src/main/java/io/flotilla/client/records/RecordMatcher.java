@@ -68,7 +68,8 @@ final class RecordMatcher {
                         query.excerptBytes()),
                 headers,
                 headerCount,
-                outcome);
+                outcome,
+                query.projection().cells(new Candidate(partition.topic(), record, query.decoder())));
     }
 
     private @Nullable Decoded decodeKey(@Nullable ByteBuf key, List<RecordHeader> headers) {

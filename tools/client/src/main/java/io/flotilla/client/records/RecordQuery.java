@@ -21,7 +21,13 @@ public record RecordQuery(
         int excerptBytes,
         long maxBytes,
         long maxMillis,
-        Decoder decoder) {
+        Decoder decoder,
+        Projection projection) {
+    /** For a query whose records need no cells. */
+    public RecordQuery(Direction direction, RecordFilter filter, Isolation isolation, int maxRecords, int excerptBytes, long maxBytes, long maxMillis, Decoder decoder) {
+        this(direction, filter, isolation, maxRecords, excerptBytes, maxBytes, maxMillis, decoder, Projection.NONE);
+    }
+
     /** Which way to read from a position. */
     public enum Direction {
         /** The record at the position, then newer ones. */

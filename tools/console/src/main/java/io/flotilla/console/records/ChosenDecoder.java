@@ -1,5 +1,6 @@
 package io.flotilla.console.records;
 
+import io.flotilla.console.schemas.PageDecoder;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.RecordType;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes as the request asks: as a type, else as records of an internal topic, else with the registry. */
 record ChosenDecoder(@Nullable RecordType keys, @Nullable RecordType values, Decoder schemas) implements Decoder {
-    static Decoder of(Visit visit, Decoder schemas) {
+    static Decoder of(Visit visit, PageDecoder schemas) {
+        schemas.subjects().load();
         return Rendering.named(visit.text("format")) == Rendering.HEX
                 ? Decoder.NONE
                 : new ChosenDecoder(TypeChoices.chosen(visit, "keys"), TypeChoices.chosen(visit, "values"), schemas);

@@ -38,7 +38,7 @@ final class Download implements RecordScan.Visitor {
     Download(Visit visit, PageDecoder schemas) {
         this.visit = visit;
         this.schemas = schemas;
-        this.file = RecordFile.named(visit.text("as"), visit.text("topic"), ChosenDecoder.of(visit, schemas));
+        this.file = RecordFile.named(visit.text("as"), visit.text("topic"), ChosenDecoder.of(visit, schemas), new Columns(Columns.chosen(visit), false));
     }
 
     /** Tells a script to ask again. */

@@ -1,5 +1,6 @@
 package io.flotilla.console.records;
 
+import io.flotilla.console.schemas.ChosenSubjects;
 import io.flotilla.client.records.RecordBrowser.Page;
 import io.flotilla.console.search.Search;
 import io.flotilla.console.web.Formats;
@@ -28,6 +29,7 @@ public record Listing(
         Search search,
         boolean busy,
         Rendering rendering,
+        Columns columns,
         List<Integer> partitions,
         int leftOut,
         @Nullable String undecoded,
@@ -100,7 +102,7 @@ public record Listing(
 
     /** Returns the part of a query that carries the choice of number types to another page; it starts with an ampersand. */
     public static String numberTypes(Visit visit) {
-        return Stream.of("keys", "values")
+        return Stream.concat(Stream.of("keys", "values"), ChosenSubjects.PARAMETERS.stream())
                 .filter(name -> !visit.text(name).isEmpty())
                 .map(name -> "&" + name + "=" + Links.encode(visit.text(name)))
                 .collect(Collectors.joining());

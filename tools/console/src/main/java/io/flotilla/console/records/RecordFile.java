@@ -2,6 +2,8 @@ package io.flotilla.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.client.records.Candidate;
+import java.util.regex.Pattern;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.client.records.Decoded;
@@ -22,12 +24,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the records of a topic as lines of a file. */
-record RecordFile(boolean csv, String topic, Decoder decoder) {
+/** Writes the records of a topic as lines of a file. In CSV, chosen columns replace the value and the headers. */
+record RecordFile(boolean csv, String topic, Decoder decoder, Columns columns) {
     private static final JsonFactory JSON = new JsonFactory();
 
     /** A spreadsheet runs a cell that starts with one of these as a formula. */
     private static final String FORMULA_STARTS = "=+-@\t\r";
+
+    private static final Pattern NUMBER = Pattern.compile("-?\\d++(\\.\\d++)?([eE][-+]?\\d++)?");
 
     /**
      * A key or value as people read it.
@@ -55,17 +59,22 @@ record RecordFile(boolean csv, String topic, Decoder decoder) {
         void write(JsonGenerator out) throws IOException;
     }
 
-    static RecordFile named(String name, String topic, Decoder decoder) {
+    static RecordFile named(String name, String topic, Decoder decoder, Columns columns) {
         if (!name.equals("jsonl") && !name.equals("csv")) {
             throw Refusal.badInput("'as' must be jsonl or csv.");
         }
-        return new RecordFile(name.equals("csv"), topic, decoder);
+        return new RecordFile(name.equals("csv"), topic, decoder, columns);
     }
 
     String head() {
-        return csv
-                ? "topic,partition,offset,timestamp,transaction,key,key_encoding,value,value_encoding,headers\r\n"
-                : "";
+        if (!csv) {
+            return "";
+        }
+        return "topic,partition,offset,timestamp,transaction,key,key_encoding,"
+                + (columns.names().isEmpty()
+                        ? "value,value_encoding,headers"
+                        : "value_encoding," + columns.names().stream().map(RecordFile::cell).collect(Collectors.joining(",")))
+                + "\r\n";
     }
 
     Text key(Record record) {
@@ -90,19 +99,8 @@ record RecordFile(boolean csv, String topic, Decoder decoder) {
             String time = record.timestamp() < 0
                     ? ""
                     : Instant.ofEpochMilli(record.timestamp()).toString();
-            String headers = json(out -> writeHeaders(record.headers(), out));
-            return Stream.of(
-                            topic,
-                            "" + partition,
-                            "" + record.offset(),
-                            time,
-                            transaction,
-                            key.text(),
-                            key.encoding(),
-                            value.text(),
-                            value.encoding(),
-                            headers)
-                    .map(RecordFile::cell)
+            Stream<String> start = Stream.of(topic, "" + partition, "" + record.offset(), time, transaction, key.text(), key.encoding());
+            return Stream.concat(start.map(RecordFile::cell), valueCells(record, value))
                     .collect(Collectors.joining(",", "", "\r\n"));
         }
         return json(out -> {
@@ -121,6 +119,17 @@ record RecordFile(boolean csv, String topic, Decoder decoder) {
                     out.writeEndObject();
                 })
                 + "\n";
+    }
+
+    /** Beside chosen columns, the encoding still tells a tombstone from a record that lacks the fields. */
+    private Stream<String> valueCells(Record record, Text value) {
+        if (columns.names().isEmpty()) {
+            return Stream.of(value.text(), value.encoding(), json(out -> writeHeaders(record.headers(), out)))
+                    .map(RecordFile::cell);
+        }
+        // A negative number is no formula, and must stay a number to be summed.
+        return Stream.concat(Stream.of(value.encoding()), columns.whole(new Candidate(topic, record, decoder)).stream())
+                .map(text -> NUMBER.matcher(text).matches() ? "\"" + text + "\"" : cell(text));
     }
 
     /** Returns the line that says what a file lacks. {@code produce --json} refuses it. */

@@ -1,8 +1,8 @@
 package io.flotilla.console.records;
 
+import io.flotilla.console.schemas.ChosenSubjects;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Position;
-import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.Found;
 import io.flotilla.client.records.RecordBrowser;
 import io.flotilla.client.records.RecordBrowser.Page;
@@ -37,6 +37,9 @@ public final class RecordPages {
 
     private RecordPages() {}
 
+    /** What the list shows. Its controls outlive a failure to read. */
+    public record Model(Attempt<Listing> listing, ChosenSubjects subjects) {}
+
     /** One record, or the batch that hides it. */
     public record Single(Found found, Rendering rendering) {}
 
@@ -54,7 +57,7 @@ public final class RecordPages {
 
     private static Response page(Visit visit, PageDecoder decoder, SearchSlots slots) {
         return visit.page(
-                "records/list", Attempt.of(() -> list(visit, decoder, slots)).requireFound());
+                "records/list", new Model(Attempt.of(() -> list(visit, decoder, slots)).requireFound(), decoder.subjects()));
     }
 
     private static Listing list(Visit visit, PageDecoder decoder, SearchSlots slots) {
@@ -75,6 +78,8 @@ public final class RecordPages {
         String after = visit.text("after");
         String before = visit.text("before");
         boolean forward = !tail && before.isEmpty() && (!after.isEmpty() || !(from instanceof Position.End));
+        // A script takes only the rows of a page.
+        Columns columns = new Columns(Columns.chosen(visit), !visit.isFromScript());
         RecordQuery query = new RecordQuery(
                 forward ? Direction.FORWARD : Direction.BACKWARD,
                 search.isEmpty() ? RecordFilter.ALL : search,
@@ -83,7 +88,8 @@ public final class RecordPages {
                 LIST_EXCERPT_BYTES,
                 tail ? MAX_TAIL_BYTES : Queries.MAX_BYTES,
                 maxMillis,
-                marker);
+                marker,
+ columns);
         RecordBrowser browser = new RecordBrowser(visit.client(), visit.text("topic"), query);
         List<Integer> asked = Positions.partitions(visit, browser.partitionCount());
         List<Integer> partitions = asked.subList(0, Math.min(asked.size(), MAX_PARTITIONS));
@@ -96,6 +102,7 @@ public final class RecordPages {
                 search,
                 maxMillis == 0,
                 rendering,
+ columns,
                 partitions,
                 asked.size() - partitions.size(),
                 decoder.problem(),
@@ -126,8 +133,8 @@ public final class RecordPages {
     }
 
     /** Returns the text for the clipboard, which is whole where a page shows an excerpt. */
-    private static Response copy(Visit visit, Decoder decoder) {
-        RecordFile file = new RecordFile(false, visit.text("topic"), ChosenDecoder.of(visit, decoder));
+    private static Response copy(Visit visit, PageDecoder decoder) {
+        RecordFile file = new RecordFile(false, visit.text("topic"), ChosenDecoder.of(visit, decoder), new Columns(List.of(), false));
         Queries.Whole whole = Queries.whole(visit);
         RecordFile.Text text =
                 switch (visit.text("part")) {

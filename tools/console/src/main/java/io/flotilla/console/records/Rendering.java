@@ -61,7 +61,10 @@ public enum Rendering {
 
     /** Writes the start of a key or value for a row of the table. */
     public String line(Excerpt bytes) {
-        String text = inline(bytes);
+        return shortened(inline(bytes));
+    }
+
+    static String shortened(String text) {
         return text.codePointCount(0, text.length()) <= LINE_CHARS
                 ? text
                 : text.substring(0, text.offsetByCodePoints(0, LINE_CHARS)) + "…";

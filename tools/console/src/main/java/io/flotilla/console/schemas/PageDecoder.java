@@ -1,5 +1,6 @@
 package io.flotilla.console.schemas;
 
+import io.flotilla.schemas.client.SubjectDecoder;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.wire.record.RecordHeader;
@@ -18,11 +19,13 @@ public final class PageDecoder implements Decoder {
     private final boolean on;
     private final Supplier<Decoder> loader;
     private final Function<Decoder, UnencodedMarker> marker;
+    private final ChosenSubjects subjects;
     private final long startNanos = System.nanoTime();
     private @Nullable Decoder decoder;
     private @Nullable String firstProblem;
 
-    PageDecoder(boolean on, Supplier<Decoder> loader, Function<Decoder, UnencodedMarker> marker) {
+    PageDecoder(boolean on, Supplier<Decoder> loader, Function<Decoder, UnencodedMarker> marker, ChosenSubjects subjects) {
+        this.subjects = subjects;
         this.marker = marker;
         this.on = on;
         this.loader = loader;
@@ -30,21 +33,35 @@ public final class PageDecoder implements Decoder {
 
     @Override
     public @Nullable Decoded decode(String topic, boolean isKey, ByteBuf bytes, List<RecordHeader> headers) {
-        if (!on || !RegistryDecoder.namesSchema(isKey, bytes, headers)) {
+        boolean namesSchema = on && RegistryDecoder.namesSchema(isKey, bytes, headers);
+        // Avro without an id can start like an id, but a header leaves no doubt.
+        SubjectDecoder chosen = namesSchema && RegistryDecoder.header(isKey, headers) != null ? null : subjects.decoder(isKey);
+        if (!namesSchema && chosen == null) {
             return null;
         }
         if (System.nanoTime() - startNanos > MAX_TIME.toNanos()) {
             firstProblem = "decoding took more than " + MAX_TIME.toSeconds() + " s";
             return null;
         }
-        if (decoder == null) {
-            decoder = loader.get();
+        Decoded decoded = chosen == null ? null : RegistryDecoder.decoded(chosen.decode(bytes.nioBuffer()));
+        if (namesSchema && (decoded == null || decoded.json() == null)) {
+            decoded = byId().decode(topic, isKey, bytes, headers);
         }
-        Decoded decoded = decoder.decode(topic, isKey, bytes, headers);
         if (firstProblem == null && decoded != null) {
             firstProblem = decoded.problem();
         }
         return decoded;
+    }
+
+    private Decoder byId() {
+        if (decoder == null) {
+            decoder = loader.get();
+        }
+        return decoder;
+    }
+
+    public ChosenSubjects subjects() {
+        return subjects;
     }
 
     /** Adds marks for the page's topic to the decoder that the user chose. It may wait for the registry. */

@@ -39,13 +39,13 @@ public final class RegistryAccess {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     /** Bounds how long a user decodes with schemas that the user may no longer read. */
-    private static final Duration CACHE_LIFETIME = Duration.ofMinutes(1);
+    static final Duration CACHE_LIFETIME = Duration.ofMinutes(1);
 
     /** Not every step of a search or a live tail should wait for a registry that is down. */
     private static final Duration FAILURE_PAUSE = Duration.ofMinutes(1);
 
     /** Decoding shares the broker's heap. */
-    private static final SchemaLimits LIMITS = new SchemaLimits(
+    static final SchemaLimits LIMITS = new SchemaLimits(
             SchemaLimits.DEFAULT.maxTextChars(),
             SchemaLimits.DEFAULT.maxDepth(),
             SchemaLimits.DEFAULT.maxReferences(),
@@ -131,7 +131,8 @@ public final class RegistryAccess {
                                         CACHE_LIFETIME,
                                         () -> new RecordDecoder(client(visit), LIMITS)),
                         Subjects.DEFAULT_CONTEXT),
-                chosen -> marker(visit, chosen));
+                chosen -> marker(visit, chosen),
+ new ChosenSubjects(visit, this));
     }
 
     private UnencodedMarker marker(Visit visit, Decoder chosen) {

@@ -22,9 +22,10 @@ public record RegistryDecoder(RecordDecoder schemas, String context) implements 
     public @Nullable Decoded decode(String topic, boolean isKey, ByteBuf bytes, List<RecordHeader> headers) {
         RecordDecoder.Result result = schemas.decode(
                 Subjects.in(context, Subjects.of(topic, isKey)), bytes.nioBuffer(), header(isKey, headers));
-        if (result == null) {
-            return null;
-        }
+        return result == null ? null : decoded(result);
+    }
+
+    static Decoded decoded(RecordDecoder.Result result) {
         SchemaVersion schema = result.schema();
         return new Decoded(
                 result.id(),

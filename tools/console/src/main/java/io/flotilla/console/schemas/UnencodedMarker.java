@@ -34,11 +34,12 @@ public record UnencodedMarker(
         }
     }
 
-    /** A mark has a subject, but no schema id. */
+    /** A mark has a subject, but neither a schema id nor a version. */
     public static boolean isMarked(@Nullable Excerpt bytes) {
         return bytes != null
                 && bytes.schema() != null
                 && bytes.schema().id().isEmpty()
+ && bytes.schema().version() == 0
                 && bytes.schema().subject() != null;
     }
 

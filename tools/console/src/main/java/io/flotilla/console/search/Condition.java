@@ -22,7 +22,7 @@ record Condition(
         String operand,
         @Nullable BigDecimal number) {
     /** Chats and word processors turn straight quotes into the others. */
-    private static final String OPENING_QUOTES = "\"'“„‘‚«";
+    static final String OPENING_QUOTES = "\"'“„‘‚«";
 
     private static final String QUOTED =
             "\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+'|[“„][^“”]*+[“”]|[‘‚].*?[‘’](?!\\p{L})|«[^»]*+»";
@@ -33,7 +33,7 @@ record Condition(
     private static final Pattern CONDITION = Pattern.compile("\\s*(key:)?((?:" + QUOTED_NAME + "|[^\\s=!<>~\"])++)"
             + "(?:\\s*((?>!=|<>|<=|>=|==?|[<>~]))\\s*(" + QUOTED + "|[^\\s" + OPENING_QUOTES + "][^\\s\"]*))?"
             + "(?:\\s+(?i:and)\\s+(?=\\S)|\\s*$)");
-    private static final Pattern NAME_IN_QUOTES = Pattern.compile("\\.?\\[(" + QUOTED + ")]|" + QUOTED_NAME);
+    private static final Pattern NOTATION = Pattern.compile("\\.?\\[(" + QUOTED + ")]|(" + QUOTED_NAME + ")|\\[\\*?]");
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,100}(\\.\\d{1,100})?([eE][-+]?\\d{1,4})?");
 
     /** Throws a {@link ClientException} that shows the syntax. */
@@ -59,12 +59,11 @@ record Condition(
     }
 
     /** Also takes the spellings of JSONPath and jq: {@code $.items[*].sku}, {@code .items[].sku} and {@code ['first name']}. */
-    private static String path(String typed) {
-        String path = NAME_IN_QUOTES
-                .matcher(typed.replaceFirst("^\\$(?=[.\\[]|$)", "").replaceAll("\\[\\*?]", ""))
-                .replaceAll(name -> Matcher.quoteReplacement(
-                        name.group(1) == null ? unquote(name.group()) : "." + unquote(name.group(1))));
-        return path.isEmpty() || path.startsWith("[") || path.startsWith(".") ? path : "." + path;
+    static String path(String typed) {
+        String path = typed.replaceFirst("^\\$(?=[.\\[]|$)", "");
+        return NOTATION.matcher(path.isEmpty() || path.startsWith("[") || path.startsWith(".") ? path : "." + path)
+                .replaceAll(part -> Matcher.quoteReplacement(
+                        part.group(1) != null ? "." + unquote(part.group(1)) : part.group(2) != null ? unquote(part.group(2)) : ""));
     }
 
     private static String unquote(String quoted) {

@@ -72,6 +72,12 @@ document.addEventListener("click", async ({target}) => {
   }
 });
 
+// A message belongs to the subject that it was listed for.
+
+document.addEventListener("input", ({target}) => {
+  if (target.name?.endsWith("Subject")) target.form.elements[target.name.replace("Subject", "Message")]?.closest("label").remove();
+});
+
 // Enter and Space expand a row by themselves.
 
 document.addEventListener("keydown", event => {
