@@ -17,6 +17,7 @@
   <form class="toolbar filters" method="get" action="${visit.path()}">
     <label>Search <input type="search" name="q" value="${visit.text("q")}" maxlength="200" placeholder="In keys, values and headers"></label>
     <label>Match @template.ui.select(visit = visit, name = "match", options = List.of("exact", "Exact text", "nocase", "Ignore case", "regex", "Regular expression"))</label>
+    <label class="field">Find a key <input name="key" value="${visit.text("key")}" placeholder="The whole key" title="Lists the records of exactly this key. For a number, choose its type under Keys." autocomplete="off" autocapitalize="off" spellcheck="false"></label>
     <label class="field">JSON field <input name="field" value="${visit.text("field")}" maxlength="200" placeholder="customer.id = 42 and total > 9.5" title="Compare with = != &lt; &lt;= &gt; &gt;= or ~ (contains). Start a field of the key with key:" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
     <span class="break"></span>
     @if(tail)

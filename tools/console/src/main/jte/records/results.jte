@@ -1,5 +1,6 @@
 @import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.client.records.Found
+@import io.flotilla.console.records.KeyLookup
 @import io.flotilla.console.records.Listing
 @import io.flotilla.console.records.RepublishForm
 @import io.flotilla.console.web.*
@@ -31,6 +32,17 @@
       <a href="${listing.nextPartitions(visit)}">Go on with the other ${Formats.number(listing.leftOut())}</a>.</p>
   @endif
 </div>
+@if(listing.keyScope() != null)
+  !{var scope = listing.keyScope(); boolean guessed = visit.text("partition").isBlank();}
+  <p class="notice info" id="key-scope">
+    <strong>This search covers @if(listing.partitions().size() < scope.total())only ${KeyLookup.named(listing.partitions())} of ${scope.total()}@elseif(scope.total() == 1)the topic's only partition@else${"all " + scope.total()} partitions@endif.</strong>
+    ${scope.homes()}
+    @if(scope.isPartial())
+      Another partitioner, or an earlier number of partitions, may have put it elsewhere.
+      <a href="${listing.everyPartition(visit)}" data-if-no-match="${guessed && atAnEnd && !tail}">Search all ${scope.total()} partitions</a>
+    @endif
+  </p>
+@endif
 @if(!tail)
   @for(var field : listing.search().missingFields())
     <p class="notice warn" data-missing-field="${field.name()}" hidden="${listing.search().examined() == 0}">@template.ui.prose(text = field.message())</p>
@@ -73,7 +85,8 @@
       @template.ui.empty(title = "No records could be read", content = @`The notice above says why. Reload the page to try again.`)
     @elseif(search)
       @template.ui.empty(title = listing.stoppedEarly() ? "No match so far" : "No match", content = @`
-        The search looks at keys, values and headers, decoded where that is possible.
+        @if(listing.keyScope() == null)The search looks at keys, values and headers, decoded where that is possible.
+        @else The whole key must match, and its type too: the text 42 is not the int64 42. Choose the type under Keys.@endif
       `)
     @elseif(atAnEnd && page.remaining() == 0)
       @template.ui.empty(title = "No records yet", content = @`

@@ -1,10 +1,10 @@
 package io.flotilla.schemas.client;
 
-import io.flotilla.schemas.model.PayloadDecoder;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flotilla.schemas.model.InvalidDataException;
 import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.schemas.model.PayloadDecoder;
 import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.schemas.model.SchemaLimits;
@@ -124,7 +124,13 @@ public final class RecordDecoder {
 
     static Result decode(String id, SchemaVersion version, PayloadDecoder schema, ByteBuffer payload) {
         try {
-            return new Result(id, version, schema.decode(payload), null, schema.ambiguity(payload), () -> otherForms(schema, payload));
+            return new Result(
+                    id,
+                    version,
+                    schema.decode(payload),
+                    null,
+                    schema.ambiguity(payload),
+                    () -> otherForms(schema, payload));
         } catch (InvalidDataException e) {
             return new Result(id, version, null, String.valueOf(e.getMessage()), null, List::of);
         }

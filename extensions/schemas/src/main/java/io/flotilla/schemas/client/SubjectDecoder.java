@@ -38,7 +38,8 @@ public final class SubjectDecoder {
      * @param message which Protobuf message; null for the first
      * @throws InvalidDataException if the schema has no such message
      */
-    public static SubjectDecoder load(RegistryClient registry, String subject, @Nullable String message, SchemaLimits limits)
+    public static SubjectDecoder load(
+            RegistryClient registry, String subject, @Nullable String message, SchemaLimits limits)
             throws InvalidSchemaException, InvalidDataException {
         SchemaVersion newest = registry.version(subject, RegistryClient.LATEST);
         Schema schema = SchemaResolver.parse(registry, newest, limits);
@@ -48,7 +49,8 @@ public final class SubjectDecoder {
             for (int number : olderVersions(registry, subject, newest.version())) {
                 SchemaVersion older = registry.version(subject, number);
                 if (older.schema().type() == SchemaType.AVRO) {
-                    versions.add(new Version(older, SchemaResolver.parse(registry, older, limits).bareDecoder(null)));
+                    versions.add(new Version(
+                            older, SchemaResolver.parse(registry, older, limits).bareDecoder(null)));
                 }
             }
         }

@@ -1,6 +1,5 @@
 package io.flotilla.schemas.protobuf;
 
-import io.flotilla.schemas.model.PayloadDecoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -12,6 +11,7 @@ import com.google.protobuf.Message;
 import io.flotilla.schemas.model.Incompatibility;
 import io.flotilla.schemas.model.InvalidDataException;
 import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.schemas.model.PayloadDecoder;
 import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;

@@ -29,6 +29,11 @@ public final class Candidate {
         this.decoder = decoder;
     }
 
+    /** The stored bytes. */
+    public @Nullable ByteBuf key() {
+        return record.key();
+    }
+
     public List<ByteBuf> keyForms() {
         if (keyForms == null) {
             ByteBuf key = record.key();

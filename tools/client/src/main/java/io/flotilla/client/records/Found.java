@@ -34,7 +34,7 @@ public sealed interface Found {
             List<Header> headers,
             int headerCount,
             Outcome outcome,
- List<String> cells)
+            List<String> cells)
             implements Found {
         @Override
         public long nextOffset() {

@@ -24,7 +24,15 @@ public record RecordQuery(
         Decoder decoder,
         Projection projection) {
     /** For a query whose records need no cells. */
-    public RecordQuery(Direction direction, RecordFilter filter, Isolation isolation, int maxRecords, int excerptBytes, long maxBytes, long maxMillis, Decoder decoder) {
+    public RecordQuery(
+            Direction direction,
+            RecordFilter filter,
+            Isolation isolation,
+            int maxRecords,
+            int excerptBytes,
+            long maxBytes,
+            long maxMillis,
+            Decoder decoder) {
         this(direction, filter, isolation, maxRecords, excerptBytes, maxBytes, maxMillis, decoder, Projection.NONE);
     }
 

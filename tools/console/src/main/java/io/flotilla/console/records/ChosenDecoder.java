@@ -1,10 +1,10 @@
 package io.flotilla.console.records;
 
-import io.flotilla.console.schemas.PageDecoder;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.RecordType;
 import io.flotilla.client.records.TypedDecoder;
+import io.flotilla.console.schemas.PageDecoder;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;

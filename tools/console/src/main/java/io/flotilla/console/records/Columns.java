@@ -2,6 +2,7 @@ package io.flotilla.console.records;
 
 import io.flotilla.client.records.Candidate;
 import io.flotilla.client.records.Excerpt;
+import io.flotilla.client.records.Found;
 import io.flotilla.client.records.Projection;
 import io.flotilla.console.search.JsonField;
 import io.flotilla.console.web.Refusal;
@@ -48,7 +49,10 @@ public final class Columns implements Projection {
 
     /** Returns the names that a request asks for, in order and unchecked. */
     public static List<String> chosen(Visit visit) {
-        return visit.texts("column").stream().filter(name -> !name.isBlank()).distinct().toList();
+        return visit.texts("column").stream()
+                .filter(name -> !name.isBlank())
+                .distinct()
+                .toList();
     }
 
     private static Function<Candidate, List<String>> reader(String name) {
@@ -63,7 +67,8 @@ public final class Columns implements Projection {
     }
 
     private static String text(RecordHeader header) {
-        return Rendering.TEXT.inline(Excerpt.of(header.value(), null, Integer.MAX_VALUE));
+        return HeaderText.of(
+                new Found.Header(header.key(), Excerpt.of(header.value(), null, Integer.MAX_VALUE)), Rendering.TEXT);
     }
 
     /** Empty if the list shows whole values. */
@@ -80,7 +85,9 @@ public final class Columns implements Projection {
 
     /** Returns a text for each column, which is empty if the record lacks the field. */
     List<String> whole(Candidate record) {
-        return readers.stream().map(reader -> String.join(", ", reader.apply(record))).toList();
+        return readers.stream()
+                .map(reader -> String.join(", ", reader.apply(record)))
+                .toList();
     }
 
     @Override

@@ -38,7 +38,11 @@ final class Download implements RecordScan.Visitor {
     Download(Visit visit, PageDecoder schemas) {
         this.visit = visit;
         this.schemas = schemas;
-        this.file = RecordFile.named(visit.text("as"), visit.text("topic"), ChosenDecoder.of(visit, schemas), new Columns(Columns.chosen(visit), false));
+        this.file = RecordFile.named(
+                visit.text("as"),
+                visit.text("topic"),
+                ChosenDecoder.of(visit, schemas),
+                new Columns(Columns.chosen(visit), false));
     }
 
     /** Tells a script to ask again. */
@@ -59,7 +63,11 @@ final class Download implements RecordScan.Visitor {
                 Queries.STEP_MILLIS,
                 decoder);
         RecordBrowser browser = new RecordBrowser(visit.client(), file.topic(), query);
-        List<Integer> partitions = Positions.partitions(visit, browser.partitionCount());
+        KeyLookup key = KeyLookup.of(visit);
+        // The page's link says scope=all for keys with a schema.
+        List<Integer> partitions = key == null
+                ? Positions.partitions(visit, browser.partitionCount())
+                : key.scope(visit, browser.partitionCount(), false).partitions();
         int first = partitions.get(0);
         int last = partitions.get(partitions.size() - 1);
         Position asked = Positions.position(visit, "from");
@@ -78,7 +86,11 @@ final class Download implements RecordScan.Visitor {
             if (!scan.isDone()) {
                 scan.advance(this);
             } else if (partition < last) {
-                scan = browser.scan(++partition, from, Long.MAX_VALUE);
+                partition = partitions.stream()
+                        .filter(later -> later > partition)
+                        .findFirst()
+                        .orElseThrow();
+                scan = browser.scan(partition, from, Long.MAX_VALUE);
             } else {
                 break;
             }

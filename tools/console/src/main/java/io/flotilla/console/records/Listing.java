@@ -1,7 +1,7 @@
 package io.flotilla.console.records;
 
-import io.flotilla.console.schemas.ChosenSubjects;
 import io.flotilla.client.records.RecordBrowser.Page;
+import io.flotilla.console.schemas.ChosenSubjects;
 import io.flotilla.console.search.Search;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param busy whether other searches left this one no time to read
  * @param partitions those that were read, in order
  * @param leftOut how many more were asked for than a page reads
+ * @param keyScope where a key is looked up; null if none is
  * @param undecoded why some records that name a schema stayed bytes; null if none did
  * @param unmarked why records that are not encoded have no mark; null if they have
  */
@@ -32,6 +33,7 @@ public record Listing(
         Columns columns,
         List<Integer> partitions,
         int leftOut,
+        KeyLookup.@Nullable Scope keyScope,
         @Nullable String undecoded,
         @Nullable String unmarked) {
     /** Whether a limit on bytes or time, or a missing leader, ended the page before it was full. */
@@ -95,8 +97,9 @@ public record Listing(
 
     /** Returns the URL of the first step of a download, which covers all pages. */
     public String download(Visit visit, String format) {
+        String scope = keyScope == null || keyScope.isPartial() ? "" : "all";
         return visit.path() + "/download"
-                + visit.link("as", format, "after", "", "before", "", "tail", "", "seen", "")
+                + visit.link("as", format, "scope", scope, "after", "", "before", "", "tail", "", "seen", "")
                         .substring(visit.path().length());
     }
 
@@ -106,6 +109,11 @@ public record Listing(
                 .filter(name -> !visit.text(name).isEmpty())
                 .map(name -> "&" + name + "=" + Links.encode(visit.text(name)))
                 .collect(Collectors.joining());
+    }
+
+    /** Returns the URL that looks up the key in every partition. */
+    public String everyPartition(Visit visit) {
+        return visit.link("scope", "all", "partition", "", "after", "", "before", "");
     }
 
     /** Returns the URL of the partitions that follow those of this page. */

@@ -30,7 +30,9 @@ final class Queries {
     private Queries() {}
 
     static Search search(Visit visit) {
-        return new Search(visit.text("q"), visit.text("match"), visit.text("field"));
+        KeyLookup key = KeyLookup.of(visit);
+        return new Search(
+                visit.text("q"), visit.text("match"), visit.text("field"), key == null ? RecordFilter.ALL : key);
     }
 
     static Isolation isolation(Visit visit) {

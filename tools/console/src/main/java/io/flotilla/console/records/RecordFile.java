@@ -2,10 +2,9 @@ package io.flotilla.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.client.records.Candidate;
-import java.util.regex.Pattern;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.client.records.Candidate;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.Outcome;
@@ -20,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,8 @@ record RecordFile(boolean csv, String topic, Decoder decoder, Columns columns) {
         return "topic,partition,offset,timestamp,transaction,key,key_encoding,"
                 + (columns.names().isEmpty()
                         ? "value,value_encoding,headers"
-                        : "value_encoding," + columns.names().stream().map(RecordFile::cell).collect(Collectors.joining(",")))
+                        : "value_encoding,"
+                                + columns.names().stream().map(RecordFile::cell).collect(Collectors.joining(",")))
                 + "\r\n";
     }
 
@@ -99,7 +100,8 @@ record RecordFile(boolean csv, String topic, Decoder decoder, Columns columns) {
             String time = record.timestamp() < 0
                     ? ""
                     : Instant.ofEpochMilli(record.timestamp()).toString();
-            Stream<String> start = Stream.of(topic, "" + partition, "" + record.offset(), time, transaction, key.text(), key.encoding());
+            Stream<String> start = Stream.of(
+                    topic, "" + partition, "" + record.offset(), time, transaction, key.text(), key.encoding());
             return Stream.concat(start.map(RecordFile::cell), valueCells(record, value))
                     .collect(Collectors.joining(",", "", "\r\n"));
         }

@@ -1,6 +1,5 @@
 package io.flotilla.console.records;
 
-import io.flotilla.console.schemas.ChosenSubjects;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Position;
 import io.flotilla.client.records.Found;
@@ -9,6 +8,7 @@ import io.flotilla.client.records.RecordBrowser.Page;
 import io.flotilla.client.records.RecordFilter;
 import io.flotilla.client.records.RecordQuery;
 import io.flotilla.client.records.RecordQuery.Direction;
+import io.flotilla.console.schemas.ChosenSubjects;
 import io.flotilla.console.schemas.PageDecoder;
 import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.schemas.UnencodedMarker;
@@ -57,7 +57,8 @@ public final class RecordPages {
 
     private static Response page(Visit visit, PageDecoder decoder, SearchSlots slots) {
         return visit.page(
-                "records/list", new Model(Attempt.of(() -> list(visit, decoder, slots)).requireFound(), decoder.subjects()));
+                "records/list",
+                new Model(Attempt.of(() -> list(visit, decoder, slots)).requireFound(), decoder.subjects()));
     }
 
     private static Listing list(Visit visit, PageDecoder decoder, SearchSlots slots) {
@@ -89,9 +90,13 @@ public final class RecordPages {
                 tail ? MAX_TAIL_BYTES : Queries.MAX_BYTES,
                 maxMillis,
                 marker,
- columns);
+                columns);
         RecordBrowser browser = new RecordBrowser(visit.client(), visit.text("topic"), query);
-        List<Integer> asked = Positions.partitions(visit, browser.partitionCount());
+        KeyLookup key = KeyLookup.of(visit);
+        KeyLookup.Scope scope =
+                key == null ? null : key.scope(visit, browser.partitionCount(), hasEncodedKeys(visit, marker));
+        List<Integer> asked =
+                scope == null ? Positions.partitions(visit, browser.partitionCount()) : scope.partitions();
         List<Integer> partitions = asked.subList(0, Math.min(asked.size(), MAX_PARTITIONS));
         Page page = tail
                 ? browser.readSince(partitions, Cursor.parse(visit.text("seen")))
@@ -102,11 +107,18 @@ public final class RecordPages {
                 search,
                 maxMillis == 0,
                 rendering,
- columns,
+                columns,
                 partitions,
                 asked.size() - partitions.size(),
+                scope,
                 decoder.problem(),
                 marker.problem());
+    }
+
+    private static boolean hasEncodedKeys(Visit visit, UnencodedMarker marker) {
+        return marker.keys() != null
+                || !visit.text("keySubject").isBlank()
+                || InternalRecords.knows(visit.text("topic"));
     }
 
     private static Response single(Visit visit, PageDecoder decoder) {
@@ -134,7 +146,8 @@ public final class RecordPages {
 
     /** Returns the text for the clipboard, which is whole where a page shows an excerpt. */
     private static Response copy(Visit visit, PageDecoder decoder) {
-        RecordFile file = new RecordFile(false, visit.text("topic"), ChosenDecoder.of(visit, decoder), new Columns(List.of(), false));
+        RecordFile file = new RecordFile(
+                false, visit.text("topic"), ChosenDecoder.of(visit, decoder), new Columns(List.of(), false));
         Queries.Whole whole = Queries.whole(visit);
         RecordFile.Text text =
                 switch (visit.text("part")) {

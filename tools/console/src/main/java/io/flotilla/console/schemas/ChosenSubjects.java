@@ -44,7 +44,9 @@ public final class ChosenSubjects {
 
     /** Returns subjects that the user may pick; none if the registry does not list them. It may wait for the registry. */
     public List<String> offered() {
-        return visit.memory().cached("subjects to pick", Offered.class, RegistryAccess.CACHE_LIFETIME, this::list).subjects();
+        return visit.memory()
+                .cached("subjects to pick", Offered.class, RegistryAccess.CACHE_LIFETIME, this::list)
+                .subjects();
     }
 
     private Offered list() {
@@ -79,11 +81,14 @@ public final class ChosenSubjects {
         String subject = visit.text(part + "Subject").strip();
         String message = visit.text(part + "Message");
         if (!subject.isEmpty()) {
-            loaded.put(isKey, visit.memory().cached(
-                    "subject " + subject + "\n" + message,
-                    SubjectDecoder.class,
-                    RegistryAccess.CACHE_LIFETIME,
-                    () -> fetch(subject, message)));
+            loaded.put(
+                    isKey,
+                    visit.memory()
+                            .cached(
+                                    "subject " + subject + "\n" + message,
+                                    SubjectDecoder.class,
+                                    RegistryAccess.CACHE_LIFETIME,
+                                    () -> fetch(subject, message)));
         }
     }
 
@@ -91,9 +96,10 @@ public final class ChosenSubjects {
         if (!isOn()) {
             throw Refusal.badInput("This broker has no schema registry, so it cannot decode by a subject.");
         }
-        return registry.use(visit, Operation.DESCRIBE, client -> RegistryClient.find(() -> fetch(client, subject, message)))
-                .orElseThrow(() -> Refusal.badInput(
-                        "The registry has no subject '" + subject + "'. Pick another, or register the schema under Schemas."));
+        return registry.use(
+                        visit, Operation.DESCRIBE, client -> RegistryClient.find(() -> fetch(client, subject, message)))
+                .orElseThrow(() -> Refusal.badInput("The registry has no subject '" + subject
+                        + "'. Pick another, or register the schema under Schemas."));
     }
 
     private static SubjectDecoder fetch(RegistryClient client, String subject, String message) {

@@ -1,8 +1,8 @@
 package io.flotilla.console.schemas;
 
-import io.flotilla.schemas.client.SubjectDecoder;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
+import io.flotilla.schemas.client.SubjectDecoder;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
@@ -24,7 +24,8 @@ public final class PageDecoder implements Decoder {
     private @Nullable Decoder decoder;
     private @Nullable String firstProblem;
 
-    PageDecoder(boolean on, Supplier<Decoder> loader, Function<Decoder, UnencodedMarker> marker, ChosenSubjects subjects) {
+    PageDecoder(
+            boolean on, Supplier<Decoder> loader, Function<Decoder, UnencodedMarker> marker, ChosenSubjects subjects) {
         this.subjects = subjects;
         this.marker = marker;
         this.on = on;
@@ -35,7 +36,8 @@ public final class PageDecoder implements Decoder {
     public @Nullable Decoded decode(String topic, boolean isKey, ByteBuf bytes, List<RecordHeader> headers) {
         boolean namesSchema = on && RegistryDecoder.namesSchema(isKey, bytes, headers);
         // Avro without an id can start like an id, but a header leaves no doubt.
-        SubjectDecoder chosen = namesSchema && RegistryDecoder.header(isKey, headers) != null ? null : subjects.decoder(isKey);
+        SubjectDecoder chosen =
+                namesSchema && RegistryDecoder.header(isKey, headers) != null ? null : subjects.decoder(isKey);
         if (!namesSchema && chosen == null) {
             return null;
         }

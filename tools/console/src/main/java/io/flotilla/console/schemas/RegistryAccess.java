@@ -132,7 +132,7 @@ public final class RegistryAccess {
                                         () -> new RecordDecoder(client(visit), LIMITS)),
                         Subjects.DEFAULT_CONTEXT),
                 chosen -> marker(visit, chosen),
- new ChosenSubjects(visit, this));
+                new ChosenSubjects(visit, this));
     }
 
     private UnencodedMarker marker(Visit visit, Decoder chosen) {

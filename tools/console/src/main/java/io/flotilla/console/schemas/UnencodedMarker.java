@@ -39,7 +39,7 @@ public record UnencodedMarker(
         return bytes != null
                 && bytes.schema() != null
                 && bytes.schema().id().isEmpty()
- && bytes.schema().version() == 0
+                && bytes.schema().version() == 0
                 && bytes.schema().subject() != null;
     }
 

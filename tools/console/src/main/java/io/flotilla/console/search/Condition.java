@@ -63,7 +63,9 @@ record Condition(
         String path = typed.replaceFirst("^\\$(?=[.\\[]|$)", "");
         return NOTATION.matcher(path.isEmpty() || path.startsWith("[") || path.startsWith(".") ? path : "." + path)
                 .replaceAll(part -> Matcher.quoteReplacement(
-                        part.group(1) != null ? "." + unquote(part.group(1)) : part.group(2) != null ? unquote(part.group(2)) : ""));
+                        part.group(1) != null
+                                ? "." + unquote(part.group(1))
+                                : part.group(2) != null ? unquote(part.group(2)) : ""));
     }
 
     private static String unquote(String quoted) {

@@ -74,7 +74,8 @@ public final class JsonField {
         }
     }
 
-    private static void addNames(JsonParser parser, String prefix, String path, Set<String> names, int max) throws IOException {
+    private static void addNames(JsonParser parser, String prefix, String path, Set<String> names, int max)
+            throws IOException {
         if (names.size() >= max || prefix.length() + path.length() > MAX_NAME_CHARS) {
             parser.skipChildren();
         } else if (parser.hasToken(JsonToken.START_ARRAY)) {

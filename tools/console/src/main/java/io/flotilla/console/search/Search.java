@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Search implements RecordFilter {
     private static final int MAX_CHARS = 200;
 
+    private final RecordFilter key;
     private final RecordFilter text;
     private final List<FieldFilter> fields;
     private long examined;
@@ -35,6 +36,12 @@ public final class Search implements RecordFilter {
      * @param match how to read {@code text}: {@code exact} (the default), {@code nocase} or {@code regex}
      */
     public Search(String text, String match, String conditions) {
+        this(text, match, conditions, ALL);
+    }
+
+    /** Searches only the records that {@code key} accepts. */
+    public Search(String text, String match, String conditions, RecordFilter key) {
+        this.key = key;
         if (text.length() > MAX_CHARS || conditions.length() > MAX_CHARS) {
             throw ClientException.fatal("Search for at most " + MAX_CHARS + " characters.");
         }
@@ -45,11 +52,14 @@ public final class Search implements RecordFilter {
 
     /** Whether it asks for nothing. */
     public boolean isEmpty() {
-        return text.equals(ALL) && fields.isEmpty();
+        return key.equals(ALL) && text.equals(ALL) && fields.isEmpty();
     }
 
     @Override
     public boolean matches(Candidate record) {
+        if (!key.matches(record)) {
+            return false;
+        }
         examined++;
         boolean matches = true;
         for (FieldFilter field : fields) {

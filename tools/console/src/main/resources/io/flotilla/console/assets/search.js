@@ -62,6 +62,12 @@ function addStep(page) {
   showTimes();
 }
 
+/** A key that is not in its usual partitions may be in any other. */
+function widenIfNoMatch() {
+  const everywhere = document.querySelector("[data-if-no-match]");
+  if (everywhere && !onward() && list.children.length === 0) location.replace(everywhere.href);
+}
+
 let searching = false;
 
 async function search() {
@@ -94,6 +100,7 @@ async function search() {
   task.end(ending);
   if (onward()) onward().hidden = false;
   searching = false;
+  widenIfNoMatch();
 }
 
 if (list && "search" in list.dataset && onward()) {
@@ -103,6 +110,8 @@ if (list && "search" in list.dataset && onward()) {
     if (!searching) search();
   });
   search();
+} else {
+  widenIfNoMatch();
 }
 
 // Download
