@@ -84,7 +84,7 @@ class RecordListBrowserTest {
                 ProducerRecord<String, String> record =
                         new ProducerRecord<>("events", "order-" + i, ENVELOPE.formatted(i, 10 * i, MARKUP));
                 record.headers().add("\">" + MARKUP, ("trace-" + i).getBytes(UTF_8));
-                producer.send(record);
+                producer.send(record).get();
             }
             producer.send(new ProducerRecord<>("events", "order-0", null)).get();
         }
@@ -123,7 +123,7 @@ class RecordListBrowserTest {
         createTopic("orders", 12);
         int home;
         try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
-            producer.send(new ProducerRecord<>("orders", MARKUP, "placed"));
+            producer.send(new ProducerRecord<>("orders", MARKUP, "placed")).get();
             home = producer.send(new ProducerRecord<>("orders", MARKUP, "shipped"))
                     .get()
                     .partition();

@@ -307,6 +307,14 @@ class SchemaCommandsTest {
         Visitor alice = logIn(consolePort, "alice", "wonder");
         assertThat(alice.get("/schemas").body()).contains("No subjects yet");
         assertThat(alice.get("/schema?subject=private-value").statusCode()).isEqualTo(403);
+        run("topic create bare --partitions 1").ok();
+        run("acl create --user alice --topic bare --operation read").ok();
+        Await.until(
+                "alice may read", () -> alice.get("/topics/bare/records").body().contains("No records yet"));
+        assertThat(alice.get("/topics/bare/records").body()).doesNotContain("private-value");
+        assertThat(alice.get("/topics/bare/records/download?as=csv&valueSubject=private-value")
+                        .statusCode())
+                .isEqualTo(403);
         assertThat(alice.submit("/schemas", form("new-value", "\"int\"")).statusCode())
                 .isEqualTo(403);
 
