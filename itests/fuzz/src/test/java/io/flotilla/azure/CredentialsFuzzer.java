@@ -23,14 +23,13 @@ public final class CredentialsFuzzer {
 
     public static void fuzzerTestOneInput(byte[] input) {
         String text = new String(input, UTF_8).strip();
-        if (isAccepted(new Credentials(Map.of("AZURE_STORAGE_KEY", text)))) {
+        if (isAccepted(new Credentials(Map.of("AZURE_STORAGE_KEY", text), false))) {
             Fuzz.check(Base64.getDecoder().decode(text).length > 0, "the key is empty");
         }
-        Credentials sas = new Credentials(Map.of("AZURE_STORAGE_SAS_TOKEN", text));
+        Credentials sas = new Credentials(Map.of("AZURE_STORAGE_SAS_TOKEN", text), false);
         if (isAccepted(sas)) {
             Fuzz.check(URI.create(ENDPOINT + "?" + text).getRawQuery().equals(text), "the SAS is more than a query");
-            String expiry = sas.sasExpiry();
-            Fuzz.check(expiry == null || !expiry.contains("sig="), "the expiry shows the signature");
+            Fuzz.check(!String.valueOf(sas.sasExpiry()).contains("sig="), "the expiry shows the signature");
         }
     }
 

@@ -32,7 +32,8 @@ public final class RuleFileFuzzer {
         try {
             rules = TopicRulesSection.read(
                     YamlValue.documents(Source.read(Source.STANDARD_INPUT, new ByteArrayInputStream(input)))
-                            .get(0));
+                            .findFirst()
+                            .orElseThrow());
         } catch (CommandException refused) {
             return;
         }
