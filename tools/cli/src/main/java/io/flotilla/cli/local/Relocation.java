@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +26,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Relocation {
-    /** In a broker's directory: the cluster's folder as the broker's properties name it. Releases up to 0.7.0 wrote none. */
+    /**
+     * In a broker's directory: the cluster's folder as the broker's properties name it, and on a second line that directory's inode,
+     * which a move keeps and a copy does not. Releases up to 0.7.0 wrote none.
+     */
     private static final String LOCATION = "cluster-location";
 
     private static final String STORE = "remote.storage.url";
@@ -56,32 +61,49 @@ public final class Relocation {
         for (Relocation move : moves) {
             move.rewriteClientFiles();
             move.broker.write(move.changes());
-            Files.writeString(locationFile(move.broker.properties()), move.dir.toString());
+            writeLocation(move.broker);
         }
     }
 
     /** Like {@link #follow}, if this is the properties file of a local cluster's broker. */
     public static void followBroker(Path properties) throws IOException {
         Path dir = properties.toAbsolutePath().resolveSibling("..");
-        if (remembered(properties)
-                .filter(former -> !LocalBroker.isSameFile(former, dir))
-                .isPresent()) {
+        // In a folder of an earlier release, only the log shows that `cluster start` has run the broker.
+        boolean mayHaveMoved = remembered(properties)
+                .map(former -> !LocalBroker.isSameFile(former, dir))
+                .orElseGet(() -> LocalCluster.open(dir).brokers().stream()
+                        .anyMatch(broker ->
+                                LocalBroker.isSameFile(broker.properties(), properties) && Files.exists(broker.log())));
+        if (mayHaveMoved) {
             follow(dir);
         }
     }
 
     /** Records where a broker's cluster is, unless that is known. */
     static void remember(LocalBroker broker) throws IOException {
-        Path file = locationFile(broker.properties());
-        if (!Files.exists(file)) {
-            Files.writeString(file, broker.clusterDir().toString());
+        if (!Files.exists(locationFile(broker.properties()))) {
+            writeLocation(broker);
         }
+    }
+
+    private static void writeLocation(LocalBroker broker) throws IOException {
+        Files.write(
+                locationFile(broker.properties()), List.of(broker.clusterDir().toString(), inode(broker)));
+    }
+
+    /** Empty where the system has none. */
+    private static String inode(LocalBroker broker) throws IOException {
+        Path directory = broker.properties().resolveSibling("");
+        return Objects.toString(
+                Files.readAttributes(directory, BasicFileAttributes.class).fileKey(), "");
     }
 
     /** Returns the folder in which a broker last started; empty if that is unknown. */
     static Optional<Path> remembered(Path properties) {
         try {
-            return Optional.of(Path.of(Files.readString(locationFile(properties))))
+            return Files.readAllLines(locationFile(properties)).stream()
+                    .findFirst()
+                    .map(Path::of)
                     .filter(Path::isAbsolute);
         } catch (IOException e) {
             return Optional.empty();
@@ -136,12 +158,13 @@ public final class Relocation {
             throw new LocalClusterException(
                     "log.dirs cannot name " + dir + ", because of the comma; rename the folder");
         }
+        Map<String, String> copy = read(broker.properties());
+        copy.putAll(changes());
         if (!Files.exists(broker.propertiesIn(former))) {
+            requireMoveOrOwnData(copy);
             return;
         }
         Map<String, String> original = read(broker.propertiesIn(former));
-        Map<String, String> copy = read(broker.properties());
-        copy.putAll(changes());
         for (Path logDir : logDirs(copy)) {
             if (logDirs(original).stream().anyMatch(other -> LocalBroker.isSameFile(other, logDir))) {
                 throw shared("log.dirs");
@@ -150,6 +173,21 @@ public final class Relocation {
         String store = copy.getOrDefault(STORE, "");
         if (!store.isEmpty() && store.equals(original.get(STORE))) {
             throw shared(STORE);
+        }
+    }
+
+    /** The original of a copy may have been renamed, or be on another machine. */
+    private void requireMoveOrOwnData(Map<String, String> properties) throws IOException {
+        String store = properties.getOrDefault(STORE, "");
+        boolean hasDataOutside = !(store.isEmpty() || store.startsWith("file://" + dir + "/"))
+                || logDirs(properties).stream().anyMatch(logDir -> !logDir.startsWith(dir));
+        Path location = locationFile(broker.properties());
+        List<String> lines = Files.exists(location) ? Files.readAllLines(location) : List.of();
+        boolean isMove = lines.contains(dir.toString()) || (!inode(broker).isEmpty() && lines.contains(inode(broker)));
+        if (hasDataOutside && !isMove) {
+            throw new LocalClusterException(dir + " may be a copy of " + former + ", and its log.dirs or " + STORE
+                    + " lies outside the folder, so it could change the original's data. If no other folder uses that data, write "
+                    + dir + " into " + location);
         }
     }
 

@@ -52,9 +52,24 @@ class RelocationTest {
         assertThat(properties(old)).containsEntry("log.dirs", old + "/a," + old + "/b");
     }
 
-    @Test
-    void aBrokerOfACopyThatIsStartedAloneUsesItsOwnData() throws IOException {
-        Path copy = copy(used(false, true, Map.of()));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCopyWhoseOriginalWasRenamedGetsItsObjectStoreOnlyOnceConfirmed(boolean remembers) throws IOException {
+        Path old = used(false, remembers, Map.of("remote.storage.url", "s3://bucket"));
+        Path copy = copy(old);
+        Files.move(old, root.resolve("main"));
+
+        assertThatThrownBy(() -> Relocation.follow(copy)).hasMessageContaining("may be a copy of " + old);
+
+        Files.writeString(copy.resolve("broker-1/cluster-location"), copy + "\n");
+        Relocation.follow(copy);
+        assertThat(properties(copy)).containsEntry("log.dirs", copy + "/broker-1/data");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBrokerOfACopyThatIsStartedAloneUsesItsOwnData(boolean remembers) throws IOException {
+        Path copy = copy(used(false, remembers, Map.of()));
 
         Relocation.followBroker(copy.resolve("broker-1/server.properties"));
 
@@ -110,6 +125,7 @@ class RelocationTest {
         for (Path logDir : broker.config().logDirs()) {
             fill(logDir);
         }
+        Files.createFile(broker.log());
         if (remembers) {
             Relocation.remember(broker);
         }
