@@ -120,6 +120,9 @@ class ProfileTest extends CommandFixture {
         assertThat(errors(apply + " -b " + second.bootstrap()))
                 .contains("`flotilla export --bootstrap " + second.bootstrap() + "`");
         assertThat(errors("topic list --profile b")).contains("`flotilla profile list`");
+        assertThat(errors("schema delete nope --version 0 --registry http://bob:s3cret@127.0.0.1:1"))
+                .contains("--registry http://127.0.0.1:1")
+                .doesNotContain("s3cret");
         run("cluster --dir " + home + "/it's status");
         assertThat(out()).contains("flotilla cluster start --dir '" + home + "/it'\\''s'");
     }

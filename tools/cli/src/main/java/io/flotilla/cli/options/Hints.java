@@ -47,7 +47,8 @@ public final class Hints {
             for (CommandSpec level = command; option != null && level != null; level = level.parent()) {
                 OptionSpec matched = level.commandLine().getParseResult().matchedOption(name);
                 if (matched != null && !matched.stringValues().isEmpty() && reachesCluster(command)) {
-                    given.putIfAbsent(name, matched.stringValues().get(0));
+                    // A registry's URL may have a password, and hints end up in logs.
+                    given.putIfAbsent(name, matched.stringValues().get(0).replaceAll("(?<=://)[^/]*@", ""));
                 }
             }
         }
@@ -101,7 +102,9 @@ public final class Hints {
         }
         StringBuilder completed = new StringBuilder(name);
         given.forEach((option, value) -> {
-            if (spec.findOption(option) != null) {
+            // An administrator runs a suggested grant, and the refused user's file would not do.
+            boolean isWrongUser = option.equals("--command-config") && name.equals("flotilla acl create");
+            if (spec.findOption(option) != null && !isWrongUser) {
                 completed.append(' ').append(option).append(' ').append(quoted(value));
             }
         });

@@ -24,7 +24,7 @@ public final class HeaderText {
         boolean isNumber = value.isWhole()
                 && value.size() <= Long.BYTES
                 // Other frameworks write text under the same names.
-                && rendering.isHex(value)
+                && (rendering.isHex(value) || (value.size() == 1 && value.head()[0] < ' '))
                 && NUMBERS.matcher(header.name()).matches();
         return isNumber ? new BigInteger(value.head()).toString() : rendering.inline(value);
     }
