@@ -74,7 +74,7 @@ public final class RebuildSimulation {
         return options.seed() % ONE_SEED_IN == 3 && options.faults().size() == Fault.values().length;
     }
 
-    /** @param overrides further properties of all brokers */
+    /** Plays a seed, with {@code overrides} as further properties of all brokers. */
     public static SimResult run(SimOptions options, Variant variant, Map<String, String> overrides) {
         RebuildSimulation run = new RebuildSimulation(options, variant, overrides);
         SimWorld world = run.world;
