@@ -36,7 +36,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -402,7 +401,6 @@ class ConsoleScreenshotsTest {
                 .contains("2", "4"));
     }
 
-    /** Its screenshot is the source of {@code docs/images/console.png}. */
     @Test
     @Order(8)
     void showsTheRepairedClusterAsHealthy() throws IOException {
@@ -410,19 +408,14 @@ class ConsoleScreenshotsTest {
         browser.driver().manage().deleteAllCookies();
         browser.open(console + "/");
         browser.awaitText("Every broker is up");
-        Clients clients = new Clients(cluster.bootstrap());
-        try (KafkaProducer<String, String> traffic = clients.producer(Map.of());
-                KafkaConsumer<String, String> reader =
-                        clients.consumer(Map.of("group.id", "shipping", "auto.offset.reset", "latest"))) {
-            reader.subscribe(List.of("orders"));
-            for (int point = 0; point < 30; point++) {
+        try (KafkaProducer<String, String> traffic = new Clients(cluster.bootstrap()).producer(Map.of())) {
+            for (int point = 0; point < 15; point++) {
                 long updates = liveUpdates() + 1;
                 Await.until("the charts have another point", () -> {
                     for (int i = 0; i < 20; i++) {
                         Future<?> unused = traffic.send(new ProducerRecord<>("orders", "order-" + i, "x".repeat(500)));
                     }
                     traffic.flush();
-                    reader.poll(Duration.ZERO);
                     return liveUpdates() >= updates;
                 });
             }
