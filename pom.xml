@@ -452,6 +452,34 @@
         </plugins>
       </build>
     </profile>
+    <!-- For bin/mutate: PIT changes one condition, operation or call at a time, and runs the tests that reach it. -->
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>1.2.3</version></dependency>
+            </dependencies>
+            <configuration>
+              <!-- Maven also builds the modules that the mutated one needs. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <!-- Surefire's line has placeholders that only Surefire fills. -->
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <argLine>-ea -Xmx1g ${test.jvm} ${test.access} -Dio.netty.leakDetection.level=disabled -Dflotilla.log.level=OFF</argLine>
+              <!-- A forgotten check is a likelier mistake than an inverted one, and harder to detect. -->
+              <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY,VOID_METHOD_CALLS,MATH</mutators>
+              <avoidCallsTo><package>org.slf4j</package></avoidCallsTo>
+              <outputFormats><format>HTML</format><format>CSV</format></outputFormats>
+              <timeoutConstant>2000</timeoutConstant>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- A test that -Dtest names runs whatever its tag. -->
     <profile>
       <id>named-tests</id>
