@@ -1,10 +1,16 @@
 package io.flotilla.raft.core;
 
-/** What the leader knows of one follower's log, and how it sends to it. */
+/**
+ * What the leader knows of one follower's log, and how it sends to it. It lasts for one term at most. Each step that changes an index, the
+ * state or the intent asserts {@link #isConsistent}, which holds whatever the follower answers.
+ */
 final class Progress {
     final int node;
 
-    /** Requests sent and not yet acknowledged as durable. Kept over a probe: its answer says which of them arrived. */
+    /**
+     * Requests sent and not yet acknowledged as durable. Kept over a probe: its answer says which of them arrived. All end after
+     * {@link #matchIndex}, and while streaming, before {@link #nextIndex}. Empty during a snapshot.
+     */
     final SendWindow window;
 
     final Lag lag = new Lag();
@@ -12,10 +18,21 @@ final class Progress {
 
     private ReplicationState state = ReplicationState.PROBE;
     private boolean up;
+
+    /**
+     * Up to here the follower holds the leader's entries durably, so commits count it; 0 if unknown. It falls only when the follower turns
+     * out to have lost entries or its memory. {@code 0 <= matchIndex < nextIndex}.
+     */
     private long matchIndex;
+
+    /**
+     * The first index to send. While probing it is a guess, and the probe asks about the index before it. While streaming, all entries
+     * before it are with the follower or were sent. At most the leader's last index + 1, which {@link Replication} asserts. It may lie
+     * before the log's start; the follower then needs a snapshot.
+     */
     private long nextIndex;
 
-    /** The {@link Replicate} or {@link SendSnapshot} that the host is working on, or null. */
+    /** What the host is working on: null while probing, a {@link Replicate} or null while streaming, else a {@link SendSnapshot}. */
     private Object intent;
 
     private int idleTicks;
@@ -42,6 +59,7 @@ final class Progress {
         this.nextIndex = nextIndex;
         this.up = up;
         this.window = new SendWindow(options.maxInflightAppends(), options.maxInflightBytes());
+        assert isConsistent() : this;
     }
 
     ReplicationState state() {
@@ -92,6 +110,7 @@ final class Progress {
         forgetful = isForgetful;
         incarnation = newIncarnation;
         matchIndex = 0;
+        assert isConsistent() : this;
         return true;
     }
 
@@ -139,6 +158,7 @@ final class Progress {
     void setIntent(Object newIntent) {
         intent = newIntent;
         idleTicks = 0;
+        assert isConsistent() : this;
     }
 
     /** True if entries may be requested from the host: streaming, nothing requested yet, room in the window. */
@@ -190,6 +210,7 @@ final class Progress {
 
     /** The host sent entries up to {@code lastIndex}: assume they arrive (pipelining, thesis 10.2.2). */
     void sent(long lastIndex, int bytes, long nowNanos) {
+        assert intent instanceof Replicate : "sent up to " + lastIndex + " without a request: " + this;
         nextIndex = Math.max(nextIndex, lastIndex + 1);
         if (lastIndex > matchIndex) {
             window.sent(lastIndex, bytes, nowNanos);
@@ -214,6 +235,7 @@ final class Progress {
             window.dropAfter(verifiedIndex);
             setIntent(null);
         }
+        assert isConsistent() : this;
     }
 
     /**
@@ -245,5 +267,23 @@ final class Progress {
         long lag = Math.max(0, lastIndex - matchIndex);
         return new PeerStatus(
                 node, up, voter, forgetful, state, matchIndex, lag, nextIndex, window.count(), window.bytes());
+    }
+
+    /** True if the invariants of the fields hold. */
+    private boolean isConsistent() {
+        boolean fitsState =
+                switch (state) {
+                    case PROBE -> intent == null && window.isBetween(matchIndex, Long.MAX_VALUE);
+                    case REPLICATE ->
+                        (intent == null || intent instanceof Replicate) && window.isBetween(matchIndex, nextIndex);
+                    case SNAPSHOT -> intent instanceof SendSnapshot && window.count() == 0;
+                };
+        return fitsState && 0 <= matchIndex && matchIndex < nextIndex;
+    }
+
+    @Override
+    public String toString() {
+        return "node " + node + " in " + state + ", match " + matchIndex + ", next " + nextIndex + ", in flight "
+                + window + ", intent " + intent;
     }
 }

@@ -9,20 +9,37 @@ import java.util.function.LongPredicate;
 /**
  * What the core knows of the log without holding it: where it begins and ends, the term of each index, how far it is durable
  * and committed, the configurations in it; and what the host has yet to be told to write.
+ *
+ * <p>Each step that moves an index asserts {@link #isConsistent}. A step that the host or a peer must not ask for throws an
+ * {@link InvariantViolation} instead, also in production.
  */
 final class RaftLog {
     private final SafetyRules rules;
     private final TermHistory terms;
     private final Membership membership;
+
+    /** The end of the log, written or not; {@code firstIndex() - 1} if the log is empty. */
     private long lastIndex;
+
+    /** The log survives a crash up to here. {@code 0 <= durableIndex <= writtenIndex}. */
     private long durableIndex;
+
+    /**
+     * {@code firstIndex() - 1 <= commitIndex <= lastIndex}. It may exceed {@link #durableIndex}, because other replicas can be the
+     * majority.
+     */
     private long commitIndex;
+
+    /** Changes whenever written entries are removed from the end or replaced, so that a sync of those does not count. */
     private int generation;
 
-    /** The last index the host has been told to write; entries beyond are in {@link #unwritten}. */
+    /** The last index the host has been told to write; entries beyond are in {@link #unwritten}. At most {@link #lastIndex}. */
     private long writtenIndex;
 
+    /** Where the host has yet to cut the log, which is at {@code writtenIndex + 1}; 0 if nowhere. */
     private long truncateFrom;
+
+    /** Starts at {@code writtenIndex + 1}. Empty exactly if {@code writtenIndex == lastIndex}. */
     private List<EntryRef> unwritten = new ArrayList<>();
 
     RaftLog(DurableState found, SafetyRules rules) {
@@ -34,6 +51,7 @@ final class RaftLog {
         durableIndex = lastIndex;
         writtenIndex = lastIndex;
         commitIndex = found.commitIndex();
+        assert isConsistent() : this;
     }
 
     long firstIndex() {
@@ -104,6 +122,7 @@ final class RaftLog {
             membership.append(entry.firstIndex(), entry.configuration());
         }
         unwritten.add(entry);
+        assert isConsistent() : this;
     }
 
     /** Removes {@code fromIndex} and everything after it. */
@@ -122,6 +141,7 @@ final class RaftLog {
             durableIndex = Math.min(durableIndex, lastIndex);
             generation++;
         }
+        assert isConsistent() : this;
     }
 
     /** The log begins at {@code firstIndex} now; what lies before is only in snapshots. */
@@ -131,6 +151,7 @@ final class RaftLog {
         }
         terms.compact(firstIndex - 1);
         membership.compact(firstIndex - 1);
+        assert isConsistent() : this;
     }
 
     void retainConfigurations(LongPredicate isNeeded) {
@@ -146,6 +167,7 @@ final class RaftLog {
         writtenIndex = lastIndex;
         commitIndex = lastIndex;
         generation++;
+        assert isConsistent() : this;
     }
 
     /** Raises the commit index. Returns whether it moved. */
@@ -157,6 +179,7 @@ final class RaftLog {
             throw new InvariantViolation("commit index " + index + " is beyond the last index " + lastIndex);
         }
         commitIndex = index;
+        assert isConsistent() : this;
         return true;
     }
 
@@ -170,6 +193,7 @@ final class RaftLog {
             return false;
         }
         durableIndex = index;
+        assert isConsistent() : this;
         return true;
     }
 
@@ -190,6 +214,7 @@ final class RaftLog {
 
     /** What the host must append; forgotten once asked. */
     List<EntryRef> takeUnwritten() {
+        assert truncateFrom == 0 : "the host must cut the log before it appends: " + this;
         writtenIndex = lastIndex;
         if (unwritten.isEmpty()) {
             return List.of();
@@ -197,5 +222,27 @@ final class RaftLog {
         List<EntryRef> taken = unwritten;
         unwritten = new ArrayList<>();
         return taken;
+    }
+
+    /** True if the invariants of the fields hold. */
+    private boolean isConsistent() {
+        boolean isOrdered = terms.baseIndex() <= commitIndex
+                && commitIndex <= lastIndex
+                && 0 <= durableIndex
+                && durableIndex <= writtenIndex
+                && writtenIndex <= lastIndex;
+        long firstUnwritten =
+                unwritten.isEmpty() ? lastIndex + 1 : unwritten.get(0).firstIndex();
+        return isOrdered
+                && firstUnwritten == writtenIndex + 1
+                && unwritten.isEmpty() == (writtenIndex == lastIndex)
+                && (truncateFrom == 0 || truncateFrom == writtenIndex + 1);
+    }
+
+    @Override
+    public String toString() {
+        return "first " + firstIndex() + ", commit " + commitIndex + ", durable " + durableIndex + ", written "
+                + writtenIndex + ", last " + lastIndex + ", truncate from " + truncateFrom + ", unwritten "
+                + unwritten;
     }
 }

@@ -283,6 +283,7 @@ final class Replication {
     }
 
     private void stream(Progress peer) {
+        assert peer.nextIndex() <= log.lastIndex() + 1 : peer + " is ahead of the log: " + log;
         if (!peer.canStream() || peer.nextIndex() > log.lastIndex()) {
             return;
         }
@@ -321,6 +322,8 @@ final class Replication {
     }
 
     private void sendProbe(Progress peer, long prev) {
+        assert log.termAt(prev) != TermHistory.UNKNOWN
+                : "a probe of " + peer + " at " + prev + " is outside the log: " + log;
         replica.send(
                 peer.node,
                 AppendRequest.probe(replica.term(), prev, log.termAt(prev), log.commitIndex(), peer.isNeeded()));

@@ -26,7 +26,9 @@ final class SendWindow {
 
     private static final int REMEASURE_ROUND_TRIPS = 64;
 
+    /** The appends' last indexes rise. */
     private final Window inFlight = Window.unlimited();
+
     private final int maxCount;
     private final long maxBytes;
 
@@ -75,7 +77,13 @@ final class SendWindow {
         return inFlight.bytes();
     }
 
+    /** True if every append in flight ends after {@code low} and before {@code high}. */
+    boolean isBetween(long low, long high) {
+        return count() == 0 || (low < inFlight.oldestIndex() && inFlight.newestIndex() < high);
+    }
+
     void sent(long lastIndex, int size, long nowNanos) {
+        assert isBetween(0, lastIndex) : "an append up to " + lastIndex + " cannot follow " + this;
         if (count() == 0) {
             roundTripNanos = Long.MAX_VALUE;
             emptyAtNanos = nowNanos;
@@ -137,5 +145,12 @@ final class SendWindow {
 
     private long initialBytes() {
         return Math.min(INITIAL_BYTES, maxBytes);
+    }
+
+    @Override
+    public String toString() {
+        return count() == 0
+                ? "no appends"
+                : count() + " appends that end from " + inFlight.oldestIndex() + " to " + inFlight.newestIndex();
     }
 }

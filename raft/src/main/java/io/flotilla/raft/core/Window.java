@@ -41,6 +41,16 @@ public final class Window {
         return bytes;
     }
 
+    /** The last index of the oldest item. The window must not be empty. */
+    long oldestIndex() {
+        return lastIndexes[head];
+    }
+
+    /** The last index of the newest item. The window must not be empty. */
+    long newestIndex() {
+        return lastIndexes[(head + count - 1) % sizes.length];
+    }
+
     public void add(long lastIndex, int size) {
         if (count == sizes.length) {
             grow();
