@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
@@ -54,18 +55,34 @@ public final class RedoJournal {
     /** One of the two files, and what depends on it. */
     private static final class Lap {
         private FileHandle handle;
-        /** Where the next frame begins. */
+        /** Where the next frame begins: a multiple of a sector, and 0 exactly while {@link #frames} is. Only a new lap lowers it. */
         private volatile long position;
-        /** Length of the file: up to here writing changes nothing but bytes. */
+        /** Length of the file: up to here writing changes nothing but bytes. At least a sector past the lap's last frame. */
         private long length;
 
+        /** How many frames of the lap are durable, and so the next frame's number. Each takes at least a sector. */
         private int frames;
         /** How many the lap before has. */
         private int framesBefore;
-        /** Logs of which bytes are in this file and perhaps not in their segments, in an order that does not change from run to run. */
+        /**
+         * Logs of which bytes are in this file and perhaps not in their segments, in an order that does not change from run to run.
+         * Grows only in the present lap, and is empty before the next lap overwrites the file.
+         */
         private final Set<Debtor> debtors = Collections.synchronizedSet(new LinkedHashSet<>());
-        /** Groups with entries here that count. */
+        /** Groups with entries here that count. Includes the group of each debtor, because only a settled log may be barred. */
         private final Set<GroupId> groups = new HashSet<>();
+
+        private boolean isConsistent() {
+            return position % RedoFrame.SECTOR == 0
+                    && (frames == 0
+                            ? position == 0
+                            : (long) frames * RedoFrame.SECTOR <= position && position + RedoFrame.SECTOR <= length);
+        }
+
+        @Override
+        public String toString() {
+            return frames + " frames up to byte " + position + " of " + length + ", " + debtors.size() + " debtors";
+        }
     }
 
     private final FileSystem files;
@@ -81,7 +98,7 @@ public final class RedoJournal {
     /** The previous lap's debtors that the checkpoint has yet to reach, oldest first. Only the thread that plans a round uses it. */
     private final Deque<Debtor> toBeAsked = new ArrayDeque<>();
 
-    /** The size of {@link #toBeAsked} when the lap began. */
+    /** The size of {@link #toBeAsked} when the lap began, and so its upper bound. */
     private int debtorsAtLapStart;
 
     /** Groups whose threads are inside {@link #bar}. They share a frame. */
@@ -92,7 +109,9 @@ public final class RedoJournal {
 
     private volatile boolean closing;
 
+    /** The present lap, in file {@code lap % LAPS}. It rises by one, and a start skips one, so no number is written twice. */
     private long lap;
+
     private final LapSize lapSize;
 
     /**
@@ -162,6 +181,7 @@ public final class RedoJournal {
      * each round bears its share of the second writes. Only between flush rounds; does not block.
      */
     public void checkpoint() {
+        assert toBeAsked.size() <= debtorsAtLapStart : toBeAsked.size() + " to ask of " + debtorsAtLapStart;
         long span = lapSize.bytes() - MAX_FRAME_BYTES;
         long mayWait = span <= 0 ? 0 : debtorsAtLapStart * Math.max(0, span - present().position) / span;
         while (toBeAsked.size() > mayWait) {
@@ -217,6 +237,8 @@ public final class RedoJournal {
     }
 
     private void beginLap() {
+        assert present().isConsistent() : "lap " + lap + " ends with " + present();
+        assert other().debtors.isEmpty() : "lap " + (lap + 1) + " would overwrite " + other();
         toBeAsked.clear();
         toBeAsked.addAll(List.copyOf(present().debtors));
         debtorsAtLapStart = toBeAsked.size();
@@ -237,6 +259,7 @@ public final class RedoJournal {
      * @throws IOException when the disk failed
      */
     public long commit(RedoFrame frame, Collection<? extends Debtor> debtors) throws IOException {
+        assert frame.size() <= MAX_BYTES / LAPS : "a frame of " + frame.size() + " bytes fits no lap";
         writing.lock();
         try {
             open(present());
@@ -265,6 +288,7 @@ public final class RedoJournal {
 
     /** Frees the space that laps may no longer use. Only after a lap's first frame, because until then the bytes after it still count. */
     private void shrink(Lap target) throws IOException {
+        assert target.frames == 1 : "lap " + lap + " shrinks with " + target;
         long length = Math.max(DEFAULT_BYTES / LAPS, lapSize.maxBytes()) + RedoFrame.SECTOR;
         if (target.length > length + MAX_FRAME_BYTES) {
             target.length = length;
@@ -289,6 +313,7 @@ public final class RedoJournal {
 
     /** Writes a frame that says which lap it is, and fits into a sector: what is there of the lap before is gone at once, or stays. */
     private void begin(Lap target) throws IOException {
+        assert target.debtors.isEmpty() : "lap " + lap + " would overwrite " + target;
         first.beginLap(target.framesBefore);
         put(target, first);
         // Not before: until then a stop brings the lap before back, and what it holds must be barred from that.
@@ -296,6 +321,9 @@ public final class RedoJournal {
     }
 
     private void put(Lap target, RedoFrame frame) throws IOException {
+        assert target == present() && target.isConsistent() : "lap " + lap + " writes after " + target;
+        assert target.frames == 0 ? frame == first && frame.size() == RedoFrame.SECTOR : frame != first
+                : "lap " + lap + " must begin once, with one sector: " + frame.size() + " bytes after " + target;
         // The spare sector tells a file that ends here from a truncated one.
         grow(target, target.position + frame.size() + RedoFrame.SECTOR);
         frame.finish(id, lap, target.frames);
@@ -307,6 +335,7 @@ public final class RedoJournal {
         target.handle.sync();
         target.position += frame.size();
         target.frames++;
+        assert target.isConsistent() && target.position < MAX_BYTES : "lap " + lap + " has " + target;
     }
 
     private void grow(Lap target, long needed) throws IOException {
@@ -386,11 +415,22 @@ public final class RedoJournal {
     }
 
     private void barAll(List<GroupId> groups) throws IOException {
+        assert unsettled(groups).isEmpty() : "a barrier would void the only durable copy of " + unsettled(groups);
         barrier.clear();
         groups.forEach(barrier::addBarrier);
         write(barrier);
         groups.forEach(laps[0].groups::remove);
         groups.forEach(laps[1].groups::remove);
+    }
+
+    /** Those of the groups whose logs still owe a sync. */
+    private List<GroupId> unsettled(List<GroupId> groups) {
+        Set<GroupId> wanted = new HashSet<>(groups);
+        return Arrays.stream(laps)
+                .flatMap(each -> List.copyOf(each.debtors).stream())
+                .map(Debtor::group)
+                .filter(wanted::contains)
+                .toList();
     }
 
     /** Closes the files, when no log uses them any more. */

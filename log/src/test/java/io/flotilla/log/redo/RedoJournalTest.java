@@ -230,6 +230,7 @@ class RedoJournalTest {
             commit(log);
         }
         commit(new Log(2));
+        journal.settled(log);
         journal.bar(log.group());
         assertThat(entries(1)).last().returns(log.group(), RedoLap.Entry::group).returns(0, RedoLap.Entry::length);
     }
@@ -240,6 +241,7 @@ class RedoJournalTest {
         while (commit(log)) {
             assertThat(asked.size()).isLessThan(100);
         }
+        journal.settled(log);
         journal.bar(log.group());
         assertThat(entries(1).get(entries(1).size() - 1).length()).isZero();
     }
