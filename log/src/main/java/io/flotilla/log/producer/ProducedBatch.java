@@ -29,6 +29,11 @@ public record ProducedBatch(
         return back <= before && count(first, last) <= back;
     }
 
+    /** Whether this batch has the other's epoch and the sequence number after its last. */
+    boolean continues(ProducedBatch previous) {
+        return epoch == previous.epoch && count(previous.lastSequence, firstSequence) == 2;
+    }
+
     /** What the next batch in sequence is to say of {@link #before}. */
     int beforeNext() {
         return (int) Math.min(MOST_BEFORE, before + count(firstSequence, lastSequence));

@@ -28,7 +28,12 @@ final class Producer {
 
     Producer newer;
 
+    /**
+     * The first {@link #size} are in use, in rising order of index and of offset. One whose {@link ProducedBatch#before} is not 0
+     * {@linkplain ProducedBatch#continues continues} the one before it.
+     */
     private ProducedBatch[] batches = new ProducedBatch[2];
+
     private int size;
 
     /** Its markers, oldest first: the newest one known to be committed, and all after it. Null until it has one. */
@@ -137,6 +142,8 @@ final class Producer {
         }
         if (excess > 0) {
             dropOldest(excess);
+            assert size >= REMEMBERED && batches[REMEMBERED - 1].index() <= committedIndex
+                    : "producer " + id + " keeps fewer than " + REMEMBERED + " batches up to index " + committedIndex;
         }
         if (size == batches.length) {
             batches = Arrays.copyOf(batches, size * 2);

@@ -58,19 +58,34 @@ public final class ProducerState {
             Producer newest,
             List<Transactions.Undecided> transactions) {}
 
-    /** By index. */
+    /** By index, each above {@link #committedIndex} and at most {@link #lastIndex}. */
     private final List<Cleared> cleared = new ArrayList<>(0);
 
+    /** Exactly the producers in the list from {@link #oldest} to {@link #newest}. Each has a batch or a marker. */
     private ProducerTable producers = new ProducerTable();
+
+    /** The ends of the list of producers, in the order of their last appends. Both are null exactly while there is no producer. */
     private Producer oldest;
+
     private Producer newest;
     private final Transactions transactions = new Transactions();
 
     /** The sum of {@link Producer#heapBytes}. */
     private long heapBytes;
 
-    /** The highest offset of a marker whose producer has expired, or -1. */
+    /** The highest offset of a marker whose producer has expired, or -1. Never falls: only committed markers expire. */
     private long expiredMarkerOffset = -1;
+
+    // Only assertions read the next three. They leave out what a snapshot brought, because that is input.
+
+    /** No batch, marker or {@link #clear} has a higher index, and the next one has. Only a truncation lowers it. */
+    private long lastIndex = -1;
+
+    /** The next batch or marker begins at or after this offset. Only a truncation lowers it. */
+    private long endOffset;
+
+    /** No truncation reaches this index. Never falls. */
+    private long committedIndex = -1;
 
     /**
      * Whether a batch may be appended now. A producer that is not known here begins with sequence number 0: what it sent before
@@ -101,11 +116,18 @@ public final class ProducerState {
         return producer.wroteLongAgo(firstSequence, lastSequence) ? OLD_DUPLICATE : new Check.OutOfOrder(expected);
     }
 
-    /** Notes a batch or marker appended with this index for its last record, if it has a producer. */
+    /**
+     * Notes a batch or marker appended with this index for its last record, if it has a producer. Indexes and offsets must rise.
+     * Sequence numbers and epochs need not: compaction leaves gaps, a forgotten producer starts again, and only a leader runs
+     * {@link #check}.
+     */
     public void append(RecordBatch batch, long lastIndex, long committedIndex, long nowMs) {
         if (!batch.hasProducerId()) {
             return;
         }
+        assert batch.baseOffset() >= endOffset : "offset " + batch.baseOffset() + " in a log that ends at " + endOffset;
+        advance(lastIndex - batch.lastOffsetDelta(), lastIndex);
+        endOffset = batch.nextOffset();
         if (batch.isControl()) {
             appendMarker(batch, lastIndex, committedIndex, nowMs);
             return;
@@ -122,9 +144,17 @@ public final class ProducerState {
                 batch.baseOffset(),
                 batch.maxTimestamp(),
                 producer.before(batch.producerEpoch(), batch.baseSequence()));
+        assert produced.before() == 0 || produced.continues(producer.last())
+                : produced + " hides a gap in the sequence after " + producer.last();
         heapBytes -= producer.heapBytes();
         producer.add(produced, committedIndex);
         heapBytes += producer.heapBytes();
+    }
+
+    private void advance(long first, long last) {
+        assert first > lastIndex && first > committedIndex
+                : "index " + first + " after " + lastIndex + ", committed to " + committedIndex;
+        lastIndex = last;
     }
 
     private void appendMarker(RecordBatch batch, long index, long committedIndex, long nowMs) {
@@ -194,6 +224,7 @@ public final class ProducerState {
      * last stable offset until the entry is {@linkplain #committed committed}.
      */
     public void clear(long index) {
+        advance(index, index);
         cleared.add(new Cleared(index, producers, oldest, newest, transactions.abandonOpen()));
         producers = new ProducerTable();
         oldest = null;
@@ -203,6 +234,8 @@ public final class ProducerState {
 
     /** No truncation can undo a {@link #clear} up to this index any more. */
     public void committed(long index) {
+        assert index >= committedIndex : "the commit falls from " + committedIndex + " to " + index;
+        committedIndex = index;
         while (!cleared.isEmpty() && cleared.get(0).index() <= index) {
             transactions.forget(cleared.remove(0).transactions());
         }
@@ -210,6 +243,12 @@ public final class ProducerState {
 
     /** Takes back the batches that end at or after an index, and each {@link #clear} from there on. */
     public void truncateFrom(long index) {
+        assert index > committedIndex : "truncation from " + index + ", committed to " + committedIndex;
+        if (index <= lastIndex) {
+            // An index takes at most one offset.
+            endOffset -= lastIndex - index + 1;
+            lastIndex = index - 1;
+        }
         while (!cleared.isEmpty() && cleared.get(cleared.size() - 1).index() >= index) {
             Cleared undone = cleared.remove(cleared.size() - 1);
             producers = undone.producers();
@@ -223,6 +262,8 @@ public final class ProducerState {
             if (producer.isEmpty()) {
                 remove(producer);
             }
+            assert producer.isEmpty() || producer.lastIndex() < index
+                    : "producer " + producer.id + " keeps index " + producer.lastIndex() + " after a cut at " + index;
             producer = next;
         }
         recount();
@@ -269,6 +310,8 @@ public final class ProducerState {
             }
         }
         producers.shrink();
+        assert heapBytes >= 0 && (oldest == null) == (producers.size() == 0) && (oldest == null) == (newest == null)
+                : producers.size() + " producers of " + heapBytes + " bytes do not match their list";
         return count;
     }
 

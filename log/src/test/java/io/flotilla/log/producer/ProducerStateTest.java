@@ -37,8 +37,10 @@ class ProducerStateTest {
     private void appendSpan(int sequence, int span) {
         ByteBuf bytes = Batches.produced(7, 0, sequence, 1, 1);
         bytes.setInt(LAST_OFFSET_DELTA, span - 1);
+        RecordBatch batch = new RecordBatch().wrap(bytes, 0);
+        batch.setBaseOffset(nextIndex - 1);
         nextIndex += span;
-        state.append(new RecordBatch().wrap(bytes, 0), nextIndex - 1, committed, now);
+        state.append(batch, nextIndex - 1, committed, now);
         bytes.release();
     }
 
