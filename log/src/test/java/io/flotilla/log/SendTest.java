@@ -9,11 +9,13 @@ import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -176,6 +178,17 @@ class SendTest {
     }
 
     @Test
+    void aReadThatReliesOnACheckDoesNotRenewIt() throws IOException {
+        CompletableFuture<ReadResult> read = fixture.log.fetchToSend(3, 8, MAX_BYTES, true);
+        fixture.disk.flip(segment(0), 3L * sizes.get(0) + 1000, 0x10);
+        forget();
+        ((ReadResult.Batches) fixture.await(read)).bytes().release();
+
+        assertThat(send(3, 8, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
     void checkedBytesThatComeFromTheDiskAreCheckedAgain() throws IOException {
         disk.cold = true;
         assertSends(true, 3, 8, MAX_BYTES);
@@ -183,6 +196,56 @@ class SendTest {
 
         assertThat(send(3, 8, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
         closeAll();
+    }
+
+    @Test
+    void aReadThatStartsInCheckedBytesSendsNoCorruptBatchAfterThem() throws IOException {
+        fixture.close();
+        fixture.disk.flip(segment(0), 5L * sizes.get(0) + 1000, 0x10);
+        open();
+        sent(0, 5, MAX_BYTES).release();
+
+        assertThat(intactOffsets(sent(0, 9, MAX_BYTES))).containsExactly(0L, 1L, 2L, 3L, 4L);
+        assertThat(send(5, 9, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
+    void aBatchOverTheSizeLimitIsCheckedAgainIfItsEndComesFromTheDisk() throws IOException {
+        long base = fixture.log.state().active().baseOffset();
+        long position = fixture.log.state().active().size();
+        fixture.log.append(Batches.records(Compression.NONE, 30_000, 0), 1, 0);
+        settle();
+        assertSends(true, BATCHES, BATCHES + 1, 20_000);
+        fixture.disk.flip(segment(base), position + 29_000, 0x10);
+        disk.evictedFrom = position + 25_000;
+
+        assertThat(send(BATCHES, BATCHES + 1, 20_000)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
+    void theLastBatchOfAReadIsCheckedAgainIfItAloneComesFromTheDisk() throws IOException {
+        fixture.disk.flip(segment(0), 7L * sizes.get(0) + 1000, 0x10);
+        disk.evictedFrom = 7L * sizes.get(0);
+
+        assertThat(intactOffsets(sent(3, 9, 5 * sizes.get(0)))).containsExactly(3L, 4L, 5L, 6L);
+        closeAll();
+    }
+
+    /** The base offsets of the batches, after the CRC check that a consumer makes. Releases them. */
+    private static List<Long> intactOffsets(ByteBuf sent) {
+        BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(sent)));
+        sent.release();
+        List<Long> offsets = new ArrayList<>();
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            long offset = cursor.batch().baseOffset();
+            assertThat(cursor.batch().isCrcValid())
+                    .as("CRC of the batch at offset %d", offset)
+                    .isTrue();
+            offsets.add(offset);
+        }
+        return offsets;
     }
 
     @Test

@@ -50,17 +50,28 @@ final class FileSelection {
      * Takes batches whose CRCs need no check. It checks every header, because a consumer cannot detect a corrupt offset.
      *
      * @param cachedEnd how far the file is known to be in the page cache
+     * @param expectedEnd the position up to which it will probably read
      * @return null also if the batches were not all cached
      */
-    FileRead takeChecked(long cachedEnd) throws IOException {
+    FileRead takeChecked(long cachedEnd, long expectedEnd) throws IOException {
+        // Ask before the walk, whose reads bring evicted pages back.
+        if (findsEvicted(cachedEnd, expectedEnd)) {
+            return null;
+        }
+        long askedEnd = Math.max(cachedEnd, expectedEnd);
         if (headers.header().sizeInBytes() < MIN_SKIPPED_BATCH_BYTES) {
-            headers.readInBulkTo(cachedEnd);
+            headers.readInBulkTo(askedEnd);
         }
         if (!walk(request.checked().endFrom(start), false)) {
             return null;
         }
-        evicted = end > cachedEnd && file.prefetch(cachedEnd, end - cachedEnd);
-        return evicted ? null : result(false, false);
+        // Skipped batches do not count against the size limit, so the walk can go further than expected.
+        return findsEvicted(askedEnd, end) ? null : result(false, false);
+    }
+
+    private boolean findsEvicted(long from, long to) throws IOException {
+        evicted = to > from && file.prefetch(from, to - from);
+        return evicted;
     }
 
     /** Whether {@link #takeChecked} gave up because it had to read the disk. */

@@ -176,7 +176,7 @@ public final class LogReader {
             FileRead sent;
             boolean checked = !fromDisk && request.checked().endFrom(position) - position >= LEAST_SENT_BYTES;
             if (checked && batch.sizeInBytes() >= MIN_TRUSTED_BATCH_BYTES) {
-                sent = selection.takeChecked(cachedEnd);
+                sent = selection.takeChecked(cachedEnd, position + length);
                 fromDisk = selection.wasEvicted();
             } else {
                 sent = selection.checkAndTake(position + length, fromDisk);

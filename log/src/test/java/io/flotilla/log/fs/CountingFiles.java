@@ -20,6 +20,8 @@ public final class CountingFiles extends WrappedFileSystem {
     public boolean cold;
     /** Whether the first read brings the whole file into the page cache, as the kernel's read-ahead may. */
     public boolean warmsOnRead;
+    /** The bytes from this position on have left the page cache. A read of any of them brings all back. */
+    public long evictedFrom = Long.MAX_VALUE;
 
     public int reads;
     public long bytesRead;
@@ -60,13 +62,21 @@ public final class CountingFiles extends WrappedFileSystem {
             cold &= !warmsOnRead;
             int count = handle.read(target, position);
             bytesRead += count;
+            load(position, count);
             return count;
         }
 
         @Override
         public boolean prefetch(long position, long count) throws IOException {
             prefetched.add(List.of(position, count));
-            return cold | handle.prefetch(position, count);
+            return cold | load(position, count) | handle.prefetch(position, count);
+        }
+
+        /** Returns whether the range had evicted bytes. */
+        private boolean load(long position, long count) {
+            boolean evicted = position + count > evictedFrom;
+            evictedFrom = evicted ? Long.MAX_VALUE : evictedFrom;
+            return evicted;
         }
 
         @Override
