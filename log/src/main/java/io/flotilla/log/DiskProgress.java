@@ -6,7 +6,9 @@ import java.util.List;
 /** How far the disk has come with one log, as the log's loop has heard. Not thread-safe. */
 final class DiskProgress {
     private int generation;
+    /** At most the log's last index, until the log is closed. Only a truncation lowers it. */
     private long durableIndex;
+    /** At most {@link #durableIndex}. Only a truncation lowers it. */
     private long syncedIndex;
 
     /** Everything up to an index is durable. */
@@ -55,6 +57,7 @@ final class DiskProgress {
         }
         boolean news = counted > durableIndex;
         durableIndex = Math.max(durableIndex, counted);
+        assert syncedIndex <= durableIndex : "Synced to " + syncedIndex + ", but durable to " + durableIndex;
         return news;
     }
 }

@@ -274,6 +274,8 @@ public final class LogCompaction {
     private void swapped(CompactedSegment compacted) {
         int from = log.isClosed() ? -1 : find(compacted);
         if (from >= 0) {
+            assert lastIndexOf(from + compacted.replaced().size() - 1) <= log.committedIndex()
+                    : "Compacted " + compacted.replaced() + " beyond commit index " + log.committedIndex();
             log.state().compacted(from, from + compacted.replaced().size(), compacted.state());
             snapshots.compactedFrom(compacted.state().baseIndex());
             snapshots.take(log.state(), List.of());

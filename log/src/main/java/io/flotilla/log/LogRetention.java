@@ -49,6 +49,13 @@ public final class LogRetention {
      * @param offset not above the high watermark; nothing happens if it is not above the log start offset
      */
     public void advanceLogStart(long offset) {
+        assert offset <= Math.max(log.logStartOffset(), log.state().highWatermark())
+                : "Log start " + offset + " after high watermark " + log.state().highWatermark();
+        applyLogStart(offset);
+    }
+
+    /** Like {@link #advanceLogStart}, for the offset of a committed entry, which is another broker's input. */
+    void applyLogStart(long offset) {
         LogState state = log.state();
         if (offset <= state.logStartOffset()) {
             return;

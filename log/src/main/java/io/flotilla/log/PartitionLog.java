@@ -16,6 +16,7 @@ import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.Snapshots;
+import io.flotilla.log.snapshot.InvalidSnapshotException;
 import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.log.snapshot.SnapshotSchedule;
 import io.flotilla.log.verdict.VoteFloor;
@@ -219,7 +220,7 @@ public final class PartitionLog extends LogView {
         state().committed(index);
         long start = state().takeLogStart();
         if (start > state().logStartOffset()) {
-            retention.advanceLogStart(start);
+            retention.applyLogStart(start);
         } else if (state().manifest().isUsed()) {
             retention.releaseSegments();
         }
@@ -238,12 +239,17 @@ public final class PartitionLog extends LogView {
      * Replaces the whole log by a leader's snapshot, after which {@code lastIndex()} is the snapshot's.
      * {@link LogListener#durable} reports when that is on disk; until then a crash brings back the old log.
      *
-     * @throws io.flotilla.log.snapshot.InvalidSnapshotException if the bytes are not a snapshot; nothing has changed then
+     * @throws InvalidSnapshotException if the bytes are not a snapshot; nothing has changed then
      */
     public void installSnapshot(byte[] bytes) {
         requireUsable();
         Snapshot snapshot = Snapshot.decode(bytes);
-        replaceState(new LogState(snapshot));
+        LogState installed = new LogState(snapshot);
+        String disorder = installed.disorder();
+        if (disorder != null) {
+            throw new InvalidSnapshotException(disorder);
+        }
+        replaceState(installed);
         tail.clear();
         purges.reset();
         snapshots.replacedAt(snapshot.index());
@@ -516,6 +522,8 @@ public final class PartitionLog extends LogView {
     /** Frees what durable and committed entries no longer need. */
     void settle() {
         tail.trim(disk().durableIndex(), state().committedIndex(), config.cacheBytes());
+        assert !isUsable() || tailCoversUnwritten()
+                : "Index " + (durableIndex() + 1) + " is neither written nor in memory; last " + lastIndex();
         state().dropIndexes(disk().syncedIndex());
         spills.poll();
         backlog.update();
@@ -532,6 +540,11 @@ public final class PartitionLog extends LogView {
         }
     }
 
+    private boolean tailCoversUnwritten() {
+        long next = Math.max(durableIndex() + 1, firstIndex());
+        return next > lastIndex() || tail.covers(next);
+    }
+
     /** What the background reports, on the loop. */
     private final class Progress implements WriteProgress {
         @Override
@@ -539,6 +552,7 @@ public final class PartitionLog extends LogView {
             if (ofGeneration != disk().generation() || !isUsable()) {
                 return;
             }
+            assert lastIndex <= lastIndex() : "Written to " + lastIndex + ", but appended to " + lastIndex();
             boolean news = disk().done(lastIndex, synced, state().configurations());
             settle();
             if (news) {

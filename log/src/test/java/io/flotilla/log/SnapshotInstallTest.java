@@ -236,6 +236,15 @@ class SnapshotInstallTest {
         leader.close();
     }
 
+    @Test
+    void refusesASnapshotWhoseSegmentDoesNotMatchItsIndexAndKeepsTheLog() throws IOException {
+        LogFixture follower = follower();
+        byte[] misplaced = fiveRaftEntries(1);
+        assertThatThrownBy(() -> follower.log.installSnapshot(misplaced)).isInstanceOf(InvalidSnapshotException.class);
+        assertThat(follower.log.lastIndex()).isEqualTo(11);
+        follower.close();
+    }
+
     /** Its first segment may have the name of the one that was written to before. */
     @Test
     void whatTheReplacedLogHadIsNotWrittenIntoTheNewOneAfterAPowerLoss() throws IOException {
@@ -274,13 +283,17 @@ class SnapshotInstallTest {
 
     /** A snapshot of a log that has no records yet. */
     private static byte[] fiveRaftEntries() {
+        return fiveRaftEntries(0);
+    }
+
+    private static byte[] fiveRaftEntries(long segment) {
         TermStarts terms = new TermStarts();
         terms.append(3, 5, 0);
         return new Snapshot(
                         5,
                         3,
                         0,
-                        List.of(new SegmentState(0, 6, 0, RecordBatch.NO_TIMESTAMP, 0)),
+                        List.of(new SegmentState(segment, 6, 0, RecordBatch.NO_TIMESTAMP, 0)),
                         RaftEntries.readFrom(Unpooled.buffer().writeLong(5).writeInt(0)),
                         terms,
                         List.of(new Configuration(0, new byte[] {42})),

@@ -81,6 +81,8 @@ public final class Tail {
     }
 
     private void add(TailChunk chunk) {
+        assert size == 0 || chunk.firstIndex() == get(size - 1).lastIndex() + 1
+                : "Index " + chunk.firstIndex() + " after " + get(size - 1).lastIndex();
         if (size == ring.length) {
             TailChunk[] larger = new TailChunk[size * 2];
             for (int i = 0; i < size; i++) {

@@ -46,10 +46,17 @@ public final class LogState {
     /** Those not committed, by index. */
     private final List<LogStart> logStarts = new ArrayList<>();
 
+    /** Never falls. Above the high watermark only while a follower catches up after a snapshot. */
     private long logStartOffset;
+    /** At least the active segment's base index minus 1. No term starts after it. */
     private long lastIndex;
+    /** The offset after {@link #lastIndex}. */
     private long endOffset;
+    /** From {@code firstIndex() - 1} to {@link #lastIndex}. Never falls. */
     private long committedIndex;
+    /** The stable offset at the last assertion; nothing else uses it. */
+    private long assertedStableOffset = Long.MIN_VALUE;
+
     private long listedIndex;
     private long appendedBytes;
 
@@ -202,6 +209,7 @@ public final class LogState {
         }
         Segment segment = new Segment(endOffset, lastIndex + 1);
         segments.begin(segment);
+        assert holdsInvariants(segments.size() - 2);
         return segment;
     }
 
@@ -240,6 +248,7 @@ public final class LogState {
             raftEntries.add(firstIndex);
             note(raftEntry, batch.partitionLeaderEpoch());
             active.appendRaftEntry(batch.sizeInBytes(), nowMs);
+            assert holdsInvariants(segments.size() - 1);
             return;
         }
         lastIndex += batch.offsetCount();
@@ -256,6 +265,7 @@ public final class LogState {
         if (batch.isCompacted()) {
             altered(endOffset);
         }
+        assert holdsInvariants(segments.size() - 1);
     }
 
     /** Other replicas may hold other bytes below an offset. */
@@ -281,6 +291,7 @@ public final class LogState {
         segments.replaceClosed(from, to, state);
         listedIndex = Math.min(listedIndex, state.baseIndex() - 1);
         altered(endOffsetOf(from));
+        assert holdsInvariants(0);
     }
 
     private void note(RaftEntryBatch entry, int term) {
@@ -340,6 +351,7 @@ public final class LogState {
         lastIndex = index - 1;
         endOffset = offset;
         compaction = new CompactionMarks(compaction.cleanedTo(), Math.min(compaction.alteredTo(), offset));
+        assert holdsInvariants(segments.size() - 1);
         return removed;
     }
 
@@ -349,12 +361,15 @@ public final class LogState {
      */
     public void committed(long index) {
         if (index > committedIndex) {
-            committedIndex = uncommitted.committed(Math.min(index, lastIndex), lastIndex);
+            long reached = uncommitted.committed(Math.min(index, lastIndex), lastIndex);
+            assert reached >= committedIndex : "Commit index falls from " + committedIndex + " to " + reached;
+            committedIndex = reached;
             manifest.commit(committedIndex);
             producers.committed(committedIndex);
             if (transactions().hasEnded()) {
                 transactions().committed(highWatermark());
             }
+            assert holdsInvariants(segments.size() - 1);
         }
     }
 
@@ -400,8 +415,45 @@ public final class LogState {
             termStarts.dropBefore(firstIndex());
             transactions().forgetAbortedBelow(segments.get(0).baseOffset());
             configurations.dropBefore(firstIndex());
+            assert holdsInvariants(0);
         }
         return removed;
+    }
+
+    /** Describes which indexes, offsets or segments are out of order, or returns null. Only a snapshot from outside can cause that. */
+    public String disorder() {
+        return disorder(0);
+    }
+
+    private String disorder(int fromSegment) {
+        if (committedIndex < firstIndex() - 1 || committedIndex > lastIndex || active().baseIndex() > lastIndex + 1) {
+            return "indexes out of order: first " + firstIndex() + ", committed " + committedIndex + ", last "
+                    + lastIndex + ", active segment " + active().baseIndex();
+        }
+        if (endOffset != raftEntries.offsetAfter(lastIndex)) {
+            return "end offset " + endOffset + " does not follow index " + lastIndex;
+        }
+        if (termStarts.termAt(lastIndex) != termStarts.lastTerm()) {
+            return "term " + termStarts.lastTerm() + " starts after the last index " + lastIndex;
+        }
+        for (int i = fromSegment; i < segments.size(); i++) {
+            Segment segment = segments.get(i);
+            if (segment.baseOffset() != raftEntries.offsetAfter(segment.baseIndex() - 1)
+                    || (i > 0 && segment.baseOffset() <= segments.get(i - 1).baseOffset())) {
+                return "segment " + segment.baseOffset() + " at index " + segment.baseIndex() + " is out of order";
+            }
+        }
+        return null;
+    }
+
+    /** Asserts the order, of the segments only from a position on, and that consumers never see the stable offset fall. */
+    private boolean holdsInvariants(int fromSegment) {
+        String disorder = disorder(fromSegment);
+        assert disorder == null : disorder;
+        long stable = Math.min(transactions().firstUnstableOffset(), highWatermark());
+        assert stable >= assertedStableOffset : "Stable offset falls from " + assertedStableOffset + " to " + stable;
+        assertedStableOffset = stable;
+        return true;
     }
 
     /**

@@ -7,7 +7,9 @@ import java.util.List;
 
 /** The segments of a log, oldest first; the last is the active one, all others are closed. Only {@link LogState} changes them. */
 public final class Segments extends AbstractList<Segment> {
+    /** Base offsets and base indexes rise strictly. */
     private final List<Segment> list = new ArrayList<>();
+
     private long closedBytes;
 
     Segments() {}

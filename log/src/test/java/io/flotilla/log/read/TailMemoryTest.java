@@ -6,6 +6,8 @@ import io.flotilla.log.buffer.Slices;
 import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,6 +26,7 @@ class TailMemoryTest {
     private final TailCache cache = new TailCache();
     private final Tail quiet = new Tail(cache);
     private final Tail busy = new Tail(cache);
+    private final Map<Tail, Long> lastIndexes = new HashMap<>();
     private long index;
 
     TailMemoryTest() {
@@ -87,7 +90,9 @@ class TailMemoryTest {
 
     private TailChunk add(Tail tail, ByteBuf frame, int start, int bytes) {
         index++;
-        return tail.add(null, 0, frame.retainedSlice(start, bytes), index, index);
+        long first = tail.isEmpty() ? index : lastIndexes.get(tail) + 1;
+        lastIndexes.put(tail, index);
+        return tail.add(null, 0, frame.retainedSlice(start, bytes), first, index);
     }
 
     private long allocated() {
