@@ -117,7 +117,8 @@ final class Roles {
 
     /** Acts on what a poll has come to. */
     void conclude(VoteResult result) {
-        if (result == VoteResult.LOST) {
+        // A rival's request can reveal during the poll that this replica runs on an earlier disk.
+        if (result == VoteResult.LOST || !replica.remembers()) {
             becomeFollower(replica.term(), RaftCore.NO_NODE);
         } else if (result == VoteResult.WON && replica.role() == Role.PRE_CANDIDATE) {
             startTerm(false);

@@ -22,6 +22,8 @@ import io.flotilla.raft.quorum.NodeSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may lead, and who may not. */
 class ElectionTest {
@@ -339,5 +341,110 @@ class ElectionTest {
         drain(core);
         core.step(3, new VoteResponse(2, false, true));
         assertThat(core.role()).isEqualTo(Role.FOLLOWER);
+    }
+
+    /** Node 2 knows a later incarnation of this replica, so it runs on an earlier disk. */
+    private static void revealLaterIncarnation(RaftCore core) {
+        core.step(2, new VoteRequest(core.term() + 1, 9, 1, true, false, 7));
+        drain(core);
+        assertThat(core.isForgetful()).isTrue();
+    }
+
+    private static RaftCore preCandidate() {
+        RaftCore core = follower();
+        core.nodeDown(2);
+        core.campaign();
+        drain(core);
+        return core;
+    }
+
+    private static RaftCore candidate() {
+        RaftCore core = preCandidate();
+        core.step(3, new VoteResponse(2, true, true));
+        drain(core);
+        assertThat(core.role()).isEqualTo(Role.CANDIDATE);
+        return core;
+    }
+
+    /** Its vote for itself would overwrite the mark that it lost its state. */
+    @Test
+    void aPreCandidateOnAnEarlierDiskStartsNoTerm() {
+        RaftCore core = preCandidate();
+        revealLaterIncarnation(core);
+        core.step(3, new VoteResponse(2, true, true));
+
+        assertThat(core.isForgetful()).isTrue();
+        assertThat(core.term()).isEqualTo(1);
+    }
+
+    @Test
+    void aCandidateOnAnEarlierDiskDoesNotWin() {
+        RaftCore core = candidate();
+        revealLaterIncarnation(core);
+        core.step(3, new VoteResponse(2, false, true));
+
+        assertThat(core.role()).isNotEqualTo(Role.LEADER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateVoteElectsACandidateUnlessItIsOnAnEarlierDisk(boolean earlierDisk) {
+        RaftCore core = candidate();
+        core.campaign();
+        assertThat(core.role()).isEqualTo(Role.PRE_CANDIDATE);
+        if (earlierDisk) {
+            revealLaterIncarnation(core);
+        }
+        core.step(3, new VoteResponse(2, false, true));
+
+        assertThat(core.role() == Role.LEADER).isEqualTo(!earlierDisk);
+    }
+
+    /** After a crash it would lead that term again, with other entries. */
+    @Test
+    void aSoleVoterLeadsOnlyOnceItsOwnVoteIsDurable() {
+        RaftCore core = core(DurableState.fresh(Configuration.of(1)));
+        core.step(2, new VoteResponse(5, false, false));
+        HardState earlier = core.ready().hardState();
+        core.campaign();
+        HardState vote = core.ready().hardState();
+
+        core.hardStatePersisted(earlier);
+        assertThat(core.role()).isEqualTo(Role.CANDIDATE);
+        core.hardStatePersisted(vote);
+        assertThat(core.role()).isEqualTo(Role.LEADER);
+    }
+
+    /** Restored from an old snapshot, it would otherwise write other entries under a term that the group has used. */
+    @Test
+    void aRestartedReplicaSkipsTermsUntilItHasMetALeader() {
+        RaftCore restored = restarted(THREE);
+        int term = nextTermOf(restored);
+        assertThat(term).isBetween(1 + 16, 1 + 1 + 64);
+        assertThat(nextTermOf(restored)).as("it skips once").isEqualTo(term + 1);
+
+        RaftCore led = restarted(THREE);
+        led.step(2, append(1, 1, 1, 1));
+        led.nodeDown(2);
+        assertThat(nextTermOf(led)).isEqualTo(2);
+
+        RaftCore oneOfTwo = restarted(Configuration.of(1, 3));
+        oneOfTwo.step(3, new VoteResponse(2, false, false));
+        assertThat(nextTermOf(oneOfTwo)).as("a later term is no leader").isGreaterThan(2 + 16);
+    }
+
+    private static RaftCore restarted(Configuration members) {
+        DurableState found = new DurableState(
+                new HardState(1, 2), 1, 1, List.of(), 1, 1, List.of(new ConfigurationAt(0, members)), false, false);
+        RaftCore core = new RaftCore(new RaftOptions(1, 10, 2, 1000, 100, 0, 64), found, () -> 0L);
+        core.nodeUp(3);
+        return core;
+    }
+
+    private static int nextTermOf(RaftCore core) {
+        core.campaign();
+        core.step(3, new VoteResponse(core.term() + 1, true, true));
+        assertThat(core.role()).isEqualTo(Role.CANDIDATE);
+        return core.term();
     }
 }
