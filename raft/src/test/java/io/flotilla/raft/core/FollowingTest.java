@@ -9,11 +9,14 @@ import static io.flotilla.raft.core.LoneCore.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.CommitNotice;
+import io.flotilla.raft.message.ConfirmRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.LeaderResigned;
+import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.Readmission;
 import io.flotilla.raft.message.SnapshotResponse;
 import io.flotilla.raft.message.TimeoutNow;
@@ -373,5 +376,206 @@ class FollowingTest {
         assertThat(core.conflictWith(append(2, 1, 1, 1, EntryRef.records(2, 2, 1, 1), EntryRef.records(3, 3, 2, 1))))
                 .as("Raft truncates an uncommitted entry")
                 .isNull();
+    }
+
+    @Test
+    void anEntryThatStartsAtTheCommitIndexAndEndsBeyondTheLogCutsNothing() {
+        RaftCore core = follower();
+        core.step(2, append(1, 1, 1, 2, EntryRef.records(2, 2, 1, 1)));
+
+        assertThatThrownBy(() -> core.step(3, append(2, 1, 1, 2, EntryRef.records(2, 5, 2, 1))))
+                .isInstanceOf(InvariantViolation.class);
+        assertThat(core.termAt(2)).isEqualTo(1);
+    }
+
+    @Test
+    void aDeposedLeaderGetsOnlyTheNewTermForItsSnapshotOrItsRead() {
+        RaftCore core = follower();
+        core.step(3, append(2, 1, 1, 0));
+        drain(core);
+        for (RaftMessage stale : List.of(snapshot(1, 9, 1, THREE), new ConfirmRequest(1, 5, 0, 0))) {
+            core.step(2, stale);
+            Ready ready = core.ready();
+            assertThat(ready.part()).isNull();
+            assertThat(ready.messages()).containsExactly(new Envelope(2, AppendResponse.rejected(2, 0, 0, 0)));
+        }
+    }
+
+    /** The host prepares its log for the entries from that index on. */
+    @Test
+    void theFirstNewIndexIsWhereAStepWouldAppend() {
+        RaftCore core = follower();
+        EntryRef held = EntryRef.records(2, 3, 1, 1);
+        EntryRef next = EntryRef.records(4, 4, 2, 1);
+        core.step(3, append(2, 1, 1, 0, held));
+
+        assertThat(core.firstNewIndex(append(2, 1, 1, 0, held, next))).isEqualTo(4);
+        assertThat(core.firstNewIndex(append(2, 1, 1, 0, held))).isZero();
+        assertThat(core.firstNewIndex(append(2, 3, 2, 0, next)))
+                .as("the logs differ before it")
+                .isZero();
+        assertThat(core.firstNewIndex(append(1, 3, 1, 0, EntryRef.records(4, 4, 1, 1))))
+                .as("a deposed leader")
+                .isZero();
+        assertThat(core.firstNewIndex(append(RecoveryTerms.next(2, 0), 3, 1, 0, next)))
+                .as("after a recovery")
+                .isZero();
+        startInstalling(core, 3);
+        assertThat(core.firstNewIndex(append(2, 3, 1, 0, next)))
+                .as("a snapshot replaces the log")
+                .isZero();
+    }
+
+    private static void startInstalling(RaftCore core, int leader) {
+        core.step(leader, snapshot(core.term(), 9, core.term(), THREE));
+        core.partTaken(core.ready().part(), 0);
+    }
+
+    /** The host may discard the log for it. */
+    @Test
+    void onlyANewEntryThatEndsARemovalAddsAReplicaBack() {
+        EntryRef removal = EntryRef.configuration(2, 1, Configuration.of(2, 3), 0);
+        EntryRef back = EntryRef.configuration(3, 1, THREE, 0);
+        RaftCore core = follower();
+        assertThat(core.isAddedBackBy(append(1, 1, 1, 0, removal, back))).isTrue();
+        assertThat(core.isAddedBackBy(append(1, 1, 1, 0, removal))).isFalse();
+        assertThat(core.isAddedBackBy(append(1, 1, 1, 0, EntryRef.configuration(2, 1, THREE, 0))))
+                .as("it never left")
+                .isFalse();
+
+        core.step(3, append(2, 1, 1, 0, removal));
+        assertThat(core.isAddedBackBy(append(2, 1, 1, 0, removal, back))).isTrue();
+        assertThat(core.isAddedBackBy(append(2, 2, 1, 0, EntryRef.configuration(3, 1, Configuration.of(2), 0))))
+                .as("it stays out")
+                .isFalse();
+        assertThat(core.isAddedBackBy(append(1, 2, 1, 0, back)))
+                .as("a deposed leader")
+                .isFalse();
+        assertThat(core.isAddedBackBy(append(2, 2, 2, 0, EntryRef.configuration(3, 2, THREE, 0))))
+                .as("the logs differ before it")
+                .isFalse();
+
+        core.step(3, append(2, 2, 1, 0, back));
+        assertThat(core.isAddedBackBy(append(2, 1, 1, 0, removal, back)))
+                .as("a repeated request")
+                .isFalse();
+    }
+
+    @Test
+    void aReplicaWithoutAnOldLogToKeepIsNotAddedBack() {
+        AppendRequest request = append(
+                1,
+                1,
+                1,
+                0,
+                EntryRef.configuration(2, 1, Configuration.of(2, 3), 0),
+                EntryRef.configuration(3, 1, THREE, 0));
+        RaftCore forgetful = follower();
+        forgetful.forget();
+        assertThat(forgetful.isAddedBackBy(request)).isFalse();
+
+        RaftCore installing = follower();
+        startInstalling(installing, 2);
+        assertThat(installing.isAddedBackBy(request)).isFalse();
+
+        RaftCore fresh = core(DurableState.fresh(Configuration.NONE));
+        assertThat(fresh.isAddedBackBy(append(1, 0, 0, 0, EntryRef.configuration(1, 1, THREE, 0))))
+                .isFalse();
+    }
+
+    @Test
+    void aForgetfulReplicaIsNotReadmittedWhileItsLogGivesItAVote() {
+        RaftCore core = follower();
+        core.forget();
+        drain(core);
+        core.step(2, new Readmission(1, 1, Configuration.FIRST_INCARNATION));
+        assertThat(core.isForgetful()).isTrue();
+    }
+
+    /** Only such an entry keeps it from voting again in a term in which it may have voted. */
+    @Test
+    void aForgetfulReplicaIsReadmittedOnlyWithAnEntryOfTheLeadersTerm() {
+        Configuration learning = new Configuration(NodeSet.of(2, 3), NodeSet.of(1), NodeSet.EMPTY);
+        RaftCore core = follower();
+        core.forget();
+        drain(core);
+        core.step(3, append(2, 1, 1, 0, EntryRef.configuration(2, 1, learning, 0), EntryRef.records(3, 3, 2, 1)));
+        drain(core);
+
+        core.step(3, new Readmission(2, 2, Configuration.FIRST_INCARNATION));
+        assertThat(core.isForgetful()).isTrue();
+        core.step(3, new Readmission(2, 3, Configuration.FIRST_INCARNATION));
+        assertThat(core.isForgetful()).isFalse();
+    }
+
+    @Test
+    void aFollowerHasReachedItsLeadersCommitOnlyWithAllOfItInThisTerm() {
+        RaftCore core = follower();
+        assertThat(core.hasReachedLeaderCommit()).as("it has heard of none").isFalse();
+        core.step(2, append(1, 1, 1, 2));
+        assertThat(core.hasReachedLeaderCommit()).isFalse();
+        core.step(2, append(1, 1, 1, 2, EntryRef.records(2, 2, 1, 1)));
+        assertThat(core.hasReachedLeaderCommit()).isTrue();
+        core.nodeDown(2);
+        assertThat(core.hasReachedLeaderCommit()).as("without a leader").isFalse();
+        core.step(3, append(2, 2, 1, 2));
+        assertThat(core.hasReachedLeaderCommit())
+                .as("a new leader's commit index may be old")
+                .isFalse();
+    }
+
+    /** The host discards a log that conflicts. */
+    @Test
+    void aDeposedLeadersEntriesAreNoConflict() {
+        RaftCore core = follower();
+        core.step(3, append(2, 1, 1, 2, EntryRef.records(2, 2, 2, 1)));
+        assertThat(core.conflictWith(append(1, 1, 1, 1, EntryRef.records(2, 2, 1, 1))))
+                .isNull();
+    }
+
+    @Test
+    void beforeTheLogsStartOnlyALaterTermIsAConflict() {
+        RaftCore core = core(new DurableState(
+                new HardState(3, 2), 3, 2, List.of(), 4, 4, List.of(new ConfigurationAt(3, THREE)), false, false));
+        assertThat(core.conflictWith(append(3, 2, 1, 0))).isNull();
+        assertThat(core.conflictWith(append(3, 2, 2, 0))).isNull();
+        assertThat(core.conflictWith(append(3, 2, 3, 0))).isEqualTo(new LogConflict(2, true, true));
+        assertThat(core.conflictWith(append(3, 3, 1, 0)))
+                .as("the term just before the start is known")
+                .isEqualTo(new LogConflict(3, true, true));
+    }
+
+    /** A leader of two voters had this one's vote, so it lacks entries only after a restore. */
+    @Test
+    void oneOfTwoVotersReportsAnUncommittedConflictAndStopsAtACommittedOne() {
+        RaftCore core = core(DurableState.fresh(Configuration.of(1, 2)));
+        core.step(2, append(1, 0, 0, 1, EntryRef.records(1, 1, 1, 1), EntryRef.records(2, 2, 1, 1)));
+        assertThat(core.conflictWith(append(2, 2, 2, 0))).isEqualTo(new LogConflict(2, false, false));
+
+        assertThat(core.conflictWith(append(2, 1, 2, 0))).isNull();
+        assertThatThrownBy(() -> core.step(2, append(2, 1, 2, 0))).isInstanceOf(InvariantViolation.class);
+    }
+
+    /** A snapshot names the members at its index, and a truncation brings back earlier ones. */
+    @Test
+    void configurationsStayWhileASnapshotOrATruncationMayNeedThem() {
+        RaftCore core = follower();
+        for (int index = 2; index <= 5; index++) {
+            EntryRef entry = EntryRef.configuration(index, 1, Configuration.of(1, 2, 10 + index), 0);
+            core.step(2, append(1, index - 1, 1, 4, entry));
+        }
+        core.retainConfigurations(index -> index == 2);
+
+        assertThat(core.configurationAt(1)).isEqualTo(THREE);
+        assertThat(core.configurationAt(2)).isEqualTo(Configuration.of(1, 2, 12));
+        core.step(3, append(2, 4, 1, 4, EntryRef.records(5, 5, 2, 1)));
+        assertThat(core.configuration()).isEqualTo(Configuration.of(1, 2, 14));
+    }
+
+    @Test
+    void anEarlierLogStartDoesNotBringBackEntries() {
+        RaftCore core = compacted();
+        core.compacted(2);
+        assertThat(core.status().firstIndex()).isEqualTo(4);
     }
 }

@@ -5,6 +5,7 @@ import static io.flotilla.raft.core.LoneCore.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.message.AppendRequest;
+import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.RaftMessage;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The one way to go on without a majority: unsafe by definition, and never taken unasked. */
 class ForcedConfigurationTest {
@@ -93,6 +96,14 @@ class ForcedConfigurationTest {
         core.nodeUp(2);
         Configuration learning = new Configuration(NodeSet.of(1), NodeSet.of(2), NodeSet.EMPTY);
         assertThat(core.proposeConfiguration(learning)).isInstanceOf(ChangeResult.Accepted.class);
+        drain(core);
+        core.step(2, AppendResponse.accepted(core.term(), 5, 5));
+        Configuration joint = new Configuration(NodeSet.of(1, 2), NodeSet.EMPTY, NodeSet.of(1));
+        assertThat(core.proposeConfiguration(joint)).isEqualTo(new ChangeResult.Accepted(6));
+        drain(core);
+        assertThat(core.commitIndex()).isEqualTo(5);
+        core.step(2, AppendResponse.accepted(core.term(), 6, 6));
+        assertThat(core.commitIndex()).isEqualTo(6);
     }
 
     @Test
@@ -286,5 +297,66 @@ class ForcedConfigurationTest {
     private static long conflictIndex(RaftCore core, RaftMessage message) {
         LogConflict conflict = core.conflictWith(message);
         return conflict == null ? 0 : conflict.index();
+    }
+
+    @Test
+    void aReplicaWithEntriesDoesNotFoundTheGroupThoughItKnowsNoMembers() {
+        RaftCore core = LoneCore.core(DurableState.fresh(Configuration.NONE));
+        core.step(2, append(1, 0, 0, 1, EntryRef.records(1, 1, 1, 1)));
+        assertThat(core.foundAnew(5_000)).isEqualTo("this replica knows its group");
+    }
+
+    /** Its host must first see whether the recovery superseded the log. */
+    @Test
+    void anOldLogIgnoresTheFirstAppendAfterARecovery() {
+        RaftCore old = LoneCore.follower();
+        old.step(2, append(1, 1, 1, 1, EntryRef.records(2, 2, 1, 1)));
+        old.forget();
+        drain(old);
+        int term = RecoveryTerms.next(1, 0);
+        AppendRequest request = append(term, 1, 1, 0, EntryRef.records(2, 2, term, 1));
+
+        old.step(3, request);
+        assertThat(old.termAt(2)).isEqualTo(1);
+        assertThat(old.conflictWith(request)).isEqualTo(new LogConflict(2, false, true));
+    }
+
+    /** Its leader is of the old history, and would otherwise keep committing with it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCandidateFromAfterARecoveryTakesTheVoteOfAReplicaWithALiveLeader(boolean preVote) {
+        RaftCore old = LoneCore.follower();
+        int term = RecoveryTerms.next(1, 0);
+        old.step(3, new VoteRequest(preVote ? term + 1 : term, 9, term, preVote, false, 0));
+        assertThat(old.ready().hardState()).isEqualTo(new HardState(term, HardState.FORGOTTEN));
+    }
+
+    @Test
+    void aRefusedLeaderLearnsThatTheReplicaDoesNotCount() {
+        RaftCore old = survivor();
+        int term = RecoveryTerms.next(1, 0);
+        old.refuseLeader(3, term);
+
+        AppendResponse answer = (AppendResponse) drain(old);
+        assertThat(answer.term()).isEqualTo(term);
+        assertThat(answer.forgetful()).isTrue();
+        assertThat(answer.durableIndex()).isZero();
+        assertThat(old.leaderId()).isEqualTo(RaftCore.NO_NODE);
+    }
+
+    /** A later recovery compares copies by these gaps to choose the log that survives. */
+    @Test
+    void theLogShowsWhereARecoveryContinuedIt() {
+        RaftCore core = survivor();
+        assertThat(core.gaps()).isEmpty();
+        core.forceSoleVoter(RecoveryTerms.next(1, 0));
+        drain(core);
+        assertThat(core.gaps()).containsExactly(new TermGap(core.term(), 1, 2));
+
+        core.compacted(core.commitIndex() + 1);
+        assertThat(core.gaps()).singleElement().satisfies(gap -> {
+            assertThat(gap.term()).isBetween(2, core.term());
+            assertThat(gap.keptIndex()).isZero();
+        });
     }
 }

@@ -384,4 +384,70 @@ class LeadingTest {
 
         assertThatThrownBy(() -> core.appended(new LogMark(2, 0))).isInstanceOf(InvariantViolation.class);
     }
+
+    @Test
+    void whatAFollowerSaidBeforeItLostItsMemoryAgainDoesNotCount() {
+        RaftCore core = leader();
+        core.step(2, AppendResponse.accepted(1, 1, 1).ofForgetful(7));
+        assertThat(peer(core, 2).matchIndex()).isEqualTo(1);
+        core.step(2, AppendResponse.accepted(1, 0, 0).ofForgetful(8));
+        assertThat(peer(core, 2).matchIndex()).isZero();
+    }
+
+    @Test
+    void aForgetfulFollowerThatNamesNoIncarnationDoesNotCount() {
+        RaftCore core = leader();
+        core.propose(EntryKind.RECORDS, 1, 1);
+        drain(core);
+        core.step(2, AppendResponse.accepted(1, 2, 2).ofForgetful(Configuration.FIRST_INCARNATION));
+        assertThat(core.commitIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void anAnswerToASnapshotCountsOnlyInItsTerm() {
+        RaftCore core = leader();
+        core.propose(EntryKind.RECORDS, 1, 1);
+        drain(core);
+        core.step(2, SnapshotResponse.installed(0, 2));
+        assertThat(core.commitIndex()).isEqualTo(1);
+        core.step(2, SnapshotResponse.installed(1, 2));
+        assertThat(core.commitIndex()).isEqualTo(2);
+
+        core.step(3, SnapshotResponse.failed(2, 2));
+        assertThat(core.role()).isEqualTo(Role.FOLLOWER);
+    }
+
+    /** Until then, the outgoing voters can elect a leader without the incoming ones. */
+    @Test
+    void theIncomingVotersTakeOverOnlyOnceTheJointConfigurationIsCommitted() {
+        RaftCore core = leader();
+        core.proposeConfiguration(new Configuration(NodeSet.of(1), NodeSet.EMPTY, NodeSet.of(1, 2, 3)));
+        drain(core);
+        assertThat(core.proposeConfiguration(Configuration.of(1)))
+                .isEqualTo(new ChangeResult.Refused("the change at index 2 is not committed yet"));
+
+        core.step(2, AppendResponse.accepted(1, 2, 2));
+        assertThat(core.proposeConfiguration(Configuration.of(1))).isInstanceOf(ChangeResult.Accepted.class);
+    }
+
+    @Test
+    void requiredCopiesAreOnTheDisksOfVoters() {
+        RaftCore core = leader();
+        core.requireCopies(3);
+        core.proposeConfiguration(LEARNING_FOUR);
+        drain(core);
+        core.step(2, AppendResponse.accepted(1, 2, 2));
+        core.step(4, AppendResponse.accepted(1, 2, 2));
+        assertThat(core.copiedIndex()).as("a learner's copy").isZero();
+
+        core.propose(EntryKind.RECORDS, 1, 1);
+        LogMark unsynced = core.ready().mark();
+        core.step(2, AppendResponse.accepted(1, 3, 3));
+        core.step(3, AppendResponse.accepted(1, 3, 3));
+        assertThat(core.commitIndex()).isEqualTo(3);
+        assertThat(core.copiedIndex()).as("the leader has not synced").isEqualTo(2);
+
+        core.appended(unsynced);
+        assertThat(core.copiedIndex()).isEqualTo(3);
+    }
 }

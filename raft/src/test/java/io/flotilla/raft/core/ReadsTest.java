@@ -5,9 +5,11 @@ import static io.flotilla.raft.core.LoneCore.follower;
 import static io.flotilla.raft.core.LoneCore.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.ReadIndexRequest;
 import io.flotilla.raft.message.ReadIndexResponse;
 import io.flotilla.raft.message.VoteRequest;
+import io.flotilla.raft.quorum.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -66,5 +68,20 @@ class ReadsTest {
         assertThat(core.ready().reads()).isEmpty();
         core.readIndex(10_000);
         assertThat(core.ready().reads()).containsExactly(new ReadResult(10_000, ReadResult.FAILED));
+    }
+
+    /** It has not received the entries that added the other voters yet. */
+    @Test
+    void aFollowerAsksItsLeaderThoughItsLogNamesItTheOnlyVoter() {
+        RaftCore core = LoneCore.core(DurableState.fresh(Configuration.of(1)));
+        core.nodeUp(2);
+        core.step(2, LoneCore.append(1, 0, 0, 1, EntryRef.records(1, 1, 1, 1)));
+        drain(core);
+        assertThat(core.hasCommittedInTerm()).isFalse();
+
+        core.readIndex(1);
+        Ready ready = core.ready();
+        assertThat(ready.reads()).isEmpty();
+        assertThat(ready.messages()).extracting(Envelope::message).hasExactlyElementsOfTypes(ReadIndexRequest.class);
     }
 }
