@@ -236,7 +236,9 @@ public final class Balancer {
     }
 
     private <R> CompletableFuture<Void> run(Function<BalanceChanges, Outcome<R>> command, Consumer<R> committed) {
-        return controller.run(machine -> command.apply(machine.balance())).thenAccept(committed);
+        return controller
+                .runUnconfirmed(machine -> command.apply(machine.balance()))
+                .thenAccept(committed);
     }
 
     private static @Nullable Void ignoreLostLeadership(Throwable failure) {

@@ -23,11 +23,20 @@ public final class MetadataLeader {
     /**
      * Runs a command.
      *
-     * @return completes when its records are committed; fails with {@link ApiException}: NOT_CONTROLLER, which clients
-     *     retry, when this broker does not lead or lost the lead meanwhile
+     * @return completes when its records are committed, or if it has none, when a quorum has confirmed the leadership; fails with
+     *     {@link ApiException}: NOT_CONTROLLER, which clients retry, when this broker does not lead or lost the lead meanwhile
      */
     public <R> CompletableFuture<R> run(Function<ClusterController, Outcome<R>> command) {
-        return host.submit(command).exceptionally(failure -> {
+        return translating(host.submitConfirmed("", command));
+    }
+
+    /** Like {@link #run}, for periodic work that no client waits for. If it writes nothing, it costs no message and may see stale state. */
+    public <R> CompletableFuture<R> runUnconfirmed(Function<ClusterController, Outcome<R>> command) {
+        return translating(host.submit(command));
+    }
+
+    private static <R> CompletableFuture<R> translating(CompletableFuture<R> result) {
+        return result.exceptionally(failure -> {
             throw translated(Futures.cause(failure));
         });
     }

@@ -61,6 +61,14 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
         return call(current -> current.submit(key, command));
     }
 
+    /**
+     * Like {@link #submit(String, Function)}, but if the command writes nothing, a quorum confirms the leadership before it answers.
+     * Otherwise a deposed leader would acknowledge a change that only its old state makes needless.
+     */
+    public <R> CompletableFuture<R> submitConfirmed(String key, Function<? super S, Outcome<R>> command) {
+        return call(current -> current.submit(key, /* confirms= */ true, command));
+    }
+
     /** Like {@link #submit(String, Function)}, for a machine whose commands all keep their order. */
     public <R> CompletableFuture<R> submit(Function<? super S, Outcome<R>> command) {
         return submit("", command);

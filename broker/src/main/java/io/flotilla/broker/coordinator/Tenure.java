@@ -107,11 +107,16 @@ final class Tenure<S extends StateMachine> {
     }
 
     <R> CompletableFuture<R> submit(Object key, Function<? super S, Outcome<R>> command) {
+        return submit(key, machine.confirmsResponses(), command);
+    }
+
+    /** @param confirms whether a response without records waits until a quorum confirms the leadership */
+    <R> CompletableFuture<R> submit(Object key, boolean confirms, Function<? super S, Outcome<R>> command) {
         if (!loop.inEventLoop() || !commands.isIdle()) {
-            return enqueue(loop::dispatch, key, caller -> run(command, null, caller));
+            return enqueue(loop::dispatch, key, caller -> run(command, null, confirms, caller));
         }
         CompletableFuture<R> caller = new CompletableFuture<>();
-        run(command, null, caller);
+        run(command, null, confirms, caller);
         return caller;
     }
 

@@ -135,6 +135,11 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         return withHost(key, host -> host.submit(key, command));
     }
 
+    /** Runs a command whose answer is never stale, even if it writes nothing; see {@link MachineHost#submitConfirmed}. */
+    public final <R> CompletableFuture<R> submitConfirmed(String key, Function<S, Outcome<R>> command) {
+        return withHost(key, host -> host.submitConfirmed(key, command));
+    }
+
     /** Runs a command whose records join a producer's transaction. Also fails with the partition's reason to refuse the producer. */
     public final <R> CompletableFuture<R> submit(
             String key, TransactionalWrite write, Function<S, Outcome<R>> command) {

@@ -95,8 +95,17 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
             ReplicaView replica, DeleteRecordsRequest.Partition asked, long deadlineNanos) {
         CompletableFuture<ProduceResult> deleted = new CompletableFuture<>();
         long offset = asked.offset() == HIGH_WATERMARK ? replica.highWatermark() : asked.offset();
+        // Only a write proves the leadership. A deposed leader would refuse its successor's offsets, or find nothing
+        // left to delete.
+        boolean writes = offset > replica.logStartOffset() && offset <= replica.highWatermark();
+        CompletableFuture<Boolean> current =
+                replica.isLeading() && !writes ? replica.confirm() : CompletableFuture.completedFuture(true);
         replica.retention().deleteBelow(offset, deadlineNanos, deleted::complete);
-        return deleted.thenApply(result -> answer(asked, result.logStartOffset(), result.error()));
+        return deleted.thenCombine(
+                current,
+                (result, isCurrent) -> isCurrent
+                        ? answer(asked, result.logStartOffset(), result.error())
+                        : answer(asked, NO_LOW_WATERMARK, ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 
     private static DeleteRecordsResponse.Partition answer(

@@ -28,7 +28,7 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
                         context.loop(),
                         request.groupsNames().stream().distinct().toList(),
                         id -> GroupCalls.part(
-                                coordinators.submit(id, machine -> machine.delete(id)),
+                                coordinators.submitConfirmed(id, machine -> machine.delete(id)),
                                 error -> result(id, error),
                                 error -> result(id, error)))
                 .thenApply(results ->

@@ -47,7 +47,8 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
                             partitions.add(new TopicPartition(topic.name(), topic.id(), partition.partitionIndex())));
         }
         return GroupCalls.reply(
-                coordinators.submit(request.groupId(), machine -> machine.deleteOffsets(request.groupId(), partitions)),
+                coordinators.submitConfirmed(
+                        request.groupId(), machine -> machine.deleteOffsets(request.groupId(), partitions)),
                 result -> result.error() == ErrorCode.NONE
                         ? response(request, image, denied, result.each())
                         : error(context, request, result.error(), null));
