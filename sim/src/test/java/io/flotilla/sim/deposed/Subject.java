@@ -1,0 +1,15 @@
+package io.flotilla.sim.deposed;
+
+import java.util.List;
+
+/** The state of one kind of leader, which changes while the old leader is cut off. Its constructor creates the old state. */
+interface Subject {
+    /** The partition whose leader answers the probes, as {@code topic-N}. */
+    String partition();
+
+    /** Commits the newer state at the successor. */
+    void change();
+
+    /** The successor gets them in this order, so those that write there come last. */
+    List<Probe<?>> probes();
+}
