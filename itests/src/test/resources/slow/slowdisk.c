@@ -22,8 +22,8 @@
 
 struct control { int64_t latency_us, bytes_per_s, bytes_written, bytes_read, cache_s, iops; };
 enum { FDS = 1 << 20, BLOCK = 64 << 10, IO_BYTES = 256 << 10, CACHE_SLOTS = 1 << 20 };
-/* A thread that wakes late on a busy machine may make up for this much. */
-static const int64_t SLACK_NS = 10000000;
+/* A thread that wakes late may make up for this much. More would hide the time for which the broker leaves the device idle. */
+static const int64_t SLACK_NS = 150000;
 
 static volatile struct control *control;
 static const char *dir;
