@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * An open file. Several threads may read while one thread writes. Open handles stay valid when the file is renamed or
+ * An open file. Several threads may read while one thread writes and one syncs. Open handles stay valid when the file is renamed or
  * deleted.
  */
 public interface FileHandle extends Closeable {
@@ -46,7 +46,7 @@ public interface FileHandle extends Closeable {
     void truncate(long size) throws IOException;
 
     /**
-     * Makes everything written so far durable (fdatasync). After an exception it is unknown what is on the disk, and a
+     * Makes everything durable that was written before the call (fdatasync). After an exception it is unknown what is on the disk, and a
      * later success says nothing about bytes written before the failure: never retry (Rebello et al., ATC 2020).
      */
     void sync() throws IOException;

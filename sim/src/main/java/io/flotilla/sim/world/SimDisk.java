@@ -80,6 +80,10 @@ public final class SimDisk {
         return files;
     }
 
+    MemoryFileSystem memory() {
+        return files;
+    }
+
     /**
      * From now on a sync blocks its task until the file's new bytes have passed, and for about {@code latencyNanos} more. All log
      * directories share the bandwidth. Call {@link SimWorld#close} after the run.

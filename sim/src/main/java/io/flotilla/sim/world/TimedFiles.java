@@ -3,6 +3,8 @@ package io.flotilla.sim.world;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.WrappedFileHandle;
 import io.flotilla.log.fs.WrappedFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,22 +17,24 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A process's view of its disk, in which syncs take the time that {@link SimDisk#setSpeed} sets. Reads and writes stay in the page
- * cache and take none; nor do the syncs of the thread that starts the broker.
+ * cache and take none; nor do the syncs of the thread that starts the broker. A sync covers nothing that is written while it runs.
  */
 @NullMarked
 final class TimedFiles extends WrappedFileSystem {
     private final SimDisk disk;
+    private final MemoryFileSystem memory;
     private final SimProcess process;
 
     TimedFiles(SimDisk disk, SimProcess process) {
         super(disk.files());
         this.disk = disk;
+        this.memory = disk.memory();
         this.process = process;
     }
 
     @Override
     public FileHandle open(Path file, Access access) throws IOException {
-        FileHandle handle = files.open(file, access);
+        MemoryHandle handle = memory.open(file, access);
         return access == Access.WRITE ? new Handle(handle) : handle;
     }
 
@@ -62,10 +66,12 @@ final class TimedFiles extends WrappedFileSystem {
     }
 
     private final class Handle extends WrappedFileHandle {
+        private final MemoryHandle file;
         private long unsyncedBytes;
 
-        Handle(FileHandle handle) {
-            super(handle);
+        Handle(MemoryHandle file) {
+            super(file);
+            this.file = file;
         }
 
         @Override
@@ -93,8 +99,7 @@ final class TimedFiles extends WrappedFileSystem {
         public void sync() throws IOException {
             long bytes = unsyncedBytes;
             unsyncedBytes = 0;
-            awaitSync(bytes);
-            handle.sync();
+            file.sync(() -> awaitSync(bytes));
         }
     }
 

@@ -49,6 +49,9 @@ final class MemoryFile {
     private Content durable = new Content();
     private final List<Change> pending = new ArrayList<>();
 
+    /** How many changes have left {@link #pending}, which therefore begins with the change of this number. */
+    private long firstPending;
+
     long modifiedMs = Long.MAX_VALUE;
 
     MemoryFile copy() {
@@ -101,15 +104,22 @@ final class MemoryFile {
         pending.add(new Change(size, null));
     }
 
-    void sync() {
-        for (Change change : pending) {
-            apply(change);
-        }
-        pending.clear();
+    /** How many changes it has had. */
+    long changes() {
+        return firstPending + pending.size();
+    }
+
+    /** Makes its first so many changes durable. */
+    void sync(long changes) {
+        List<Change> covered = pending.subList(0, (int) Math.max(0, changes - firstPending));
+        covered.forEach(this::apply);
+        firstPending += covered.size();
+        covered.clear();
     }
 
     /** A failed sync: the pages count as clean though they were not written. */
     void loseUnsynced() {
+        firstPending = changes();
         pending.clear();
     }
 
@@ -132,7 +142,7 @@ final class MemoryFile {
         for (int i = 0; i < pending.size(); i++) {
             apply(pending.get(i), i, kept);
         }
-        pending.clear();
+        loseUnsynced();
         visible = new Content();
         visible.write(0, durable.bytes, 0, durable.size);
         spoilt.removeIf(page -> page * PAGE >= visible.size);

@@ -1,6 +1,5 @@
 package io.flotilla.log.fs.memory;
 
-import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileInUseException;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.NoSpaceException;
@@ -241,7 +240,7 @@ public final class MemoryFileSystem implements FileSystem {
     }
 
     @Override
-    public synchronized FileHandle open(Path path, Access access) throws IOException {
+    public synchronized MemoryHandle open(Path path, Access access) throws IOException {
         check(Operation.OPEN, path);
         Directory parent = directory(path.getParent());
         Object node = parent.visible.get(name(path));
@@ -426,7 +425,7 @@ public final class MemoryFileSystem implements FileSystem {
         return parent == null ? root : directory(parent).visible.get(name(path));
     }
 
-    private final class Handle implements FileHandle {
+    private final class Handle implements MemoryHandle {
         private final Path path;
         private final MemoryFile file;
         private final Access access;
@@ -501,7 +500,12 @@ public final class MemoryFileSystem implements FileSystem {
         }
 
         @Override
-        public void sync() throws IOException {
+        public void sync(Runnable meanwhile) throws IOException {
+            long covered;
+            synchronized (MemoryFileSystem.this) {
+                covered = file.changes();
+            }
+            meanwhile.run();
             synchronized (MemoryFileSystem.this) {
                 checkOpen(Operation.SYNC);
                 try {
@@ -512,7 +516,7 @@ public final class MemoryFileSystem implements FileSystem {
                     }
                     throw e;
                 }
-                file.sync();
+                file.sync(covered);
             }
         }
 
