@@ -57,6 +57,10 @@ public final class LogFiles {
         this.namesAbove = namesAbove;
     }
 
+    public FileSystem fileSystem() {
+        return files;
+    }
+
     public Path directory() {
         return directory;
     }
