@@ -1,5 +1,6 @@
 package io.flotilla.bench;
 
+import java.time.Duration;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.SystemUnderTest;
@@ -22,7 +23,6 @@ import java.util.stream.Collectors;
 /** Gives two clusters that run side by side the same load in turns, and tells how they compare. */
 final class PairRun {
     private static final String TOPIC = "bench-pair";
-    private static final int PARTITIONS = 6;
     private static final int FULL_CYCLES = 20;
     private static final int CYCLE_SECONDS = 17;
 
@@ -39,17 +39,19 @@ final class PairRun {
     private final SystemUnderTest a;
     private final SystemUnderTest b;
     private final Load load;
+    private final Storage storage;
 
-    PairRun(Session session, CommonOptions options, List<SystemUnderTest> systems, Load load) {
+    PairRun(Session session, CommonOptions options, List<SystemUnderTest> systems, Load load, Storage storage) {
         this.session = session;
         this.options = options;
         this.a = systems.get(0);
         this.b = systems.get(1);
         this.load = load;
+        this.storage = storage;
     }
 
-    /** What both get, over six partitions. */
-    record Load(int recordsPerSecond, int recordBytes, int lingerMs) {
+    /** What both get. */
+    record Load(int recordsPerSecond, int recordBytes, int lingerMs, int producers) {
         boolean isPaced() {
             return recordsPerSecond != PairedLoad.AS_FAST_AS_IT_GOES;
         }
@@ -60,7 +62,35 @@ final class PairRun {
         }
 
         String text() {
-            return "--rate " + recordsPerSecond + " --record-size " + recordBytes + " --linger " + lingerMs;
+            return "--rate " + recordsPerSecond + " --record-size " + recordBytes + " --linger " + lingerMs + " --producers " + producers;
+        }
+    }
+
+    /**
+     * Where both keep it.
+     *
+     * @param volumeMb the MB/s of each broker's modelled volume; 0 for the real disk
+     */
+    record Storage(int partitions, boolean oneReplica, int volumeMb, int syncMicros) {
+        boolean isModelled() {
+            return volumeMb > 0;
+        }
+
+        void prepare(BenchCluster cluster) {
+            if (isModelled()) {
+                cluster.hardware().setVolumes(volumeMb * 1_000_000L, 0, Duration.ofNanos(syncMicros * 1_000L));
+            }
+            if (oneReplica) {
+                cluster.requestTopicOnLastBroker(TOPIC, partitions);
+                cluster.leaders().await(TOPIC);
+            } else {
+                cluster.createTopic(TOPIC, partitions);
+            }
+        }
+
+        String text() {
+            return "--partitions " + partitions + (oneReplica ? " --one-replica" : "")
+                    + (isModelled() ? " --volume-mb " + volumeMb + " --sync-micros " + syncMicros : "");
         }
     }
 
@@ -70,10 +100,10 @@ final class PairRun {
     void run(PrintWriter out) throws IOException {
         List<Cycle> cycles;
         session.progress("starting three brokers of %s and three of %s", a.option(), b.option());
-        try (BenchCluster clusterA = session.start(a, SHORT_LOGS);
-                BenchCluster clusterB = session.start(b, SHORT_LOGS)) {
-            clusterA.createTopic(TOPIC, PARTITIONS);
-            clusterB.createTopic(TOPIC, PARTITIONS);
+        try (BenchCluster clusterA = session.start(a, SHORT_LOGS, storage.isModelled());
+                BenchCluster clusterB = session.start(b, SHORT_LOGS, storage.isModelled())) {
+            storage.prepare(clusterA);
+            storage.prepare(clusterB);
             int measured = (int) Math.max(1, Math.round(FULL_CYCLES * options.scale()));
             int warmUp = (measured + 1) / 2;
             int seconds = CYCLE_SECONDS * (warmUp + measured);
@@ -94,7 +124,8 @@ final class PairRun {
                             load.recordBytes(),
                             load.lingerMs(),
                             warmUp,
-                            measured);
+                            measured,
+                            load.producers());
             cycles = List.of(new ObjectMapper().readValue(output, Cycle[].class));
         }
         Rows table = table(cycles);
@@ -154,6 +185,6 @@ final class PairRun {
     }
 
     private String command() {
-        return "bin/flotilla bench pair " + options.text() + " " + load.text();
+        return "bin/flotilla bench pair " + options.text() + " " + load.text() + " " + storage.text();
     }
 }

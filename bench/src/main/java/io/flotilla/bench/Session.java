@@ -107,8 +107,13 @@ final class Session implements AutoCloseable {
 
     /** @param moreProperties as {@link BenchCluster#start} takes them */
     BenchCluster start(SystemUnderTest system, String moreProperties) throws IOException {
+        return start(system, moreProperties, false);
+    }
+
+    /** @param modelled whether the brokers run on modelled volumes and lines */
+    BenchCluster start(SystemUnderTest system, String moreProperties, boolean modelled) throws IOException {
         programs.fillMemory();
-        return start(system, programs, heap, moreProperties, false);
+        return start(system, programs, heap, moreProperties, modelled);
     }
 
     /** Starts a further cluster, and leaves the page cache to the one that runs. */

@@ -60,7 +60,7 @@ public final class PairedLoad {
     public record Cycle(Turn a, Turn b) {}
 
     /** A cluster and what sends to it. */
-    private record Side(List<Long> pids, PacedProducer producer) {
+    private record Side(List<Long> pids, PacedProducers producers) {
         double cpuSeconds() {
             return pids.stream().mapToDouble(ProcessFigures::cpuSeconds).sum();
         }
@@ -68,15 +68,16 @@ public final class PairedLoad {
 
     /**
      * Arguments: bootstrap servers and process ids, with commas between, of A and then of B; topic, records per second or
-     * {@link #AS_FAST_AS_IT_GOES}, bytes of a record, linger.ms, cycles to warm up, cycles to measure.
+     * {@link #AS_FAST_AS_IT_GOES}, bytes of a record, linger.ms, cycles to warm up, cycles to measure, producers.
      */
     public static void main(String[] arguments) throws Exception {
         String topic = arguments[4];
         int recordsPerSecond = Integer.parseInt(arguments[5]);
         int recordBytes = Integer.parseInt(arguments[6]);
         int lingerMs = Integer.parseInt(arguments[7]);
-        try (PacedProducer a = new PacedProducer(arguments[0], topic, recordBytes, lingerMs);
-                PacedProducer b = new PacedProducer(arguments[2], topic, recordBytes, lingerMs)) {
+        int producers = Integer.parseInt(arguments[10]);
+        try (var a = new PacedProducers(producers, () -> new PacedProducer(arguments[0], topic, recordBytes, lingerMs));
+                var b = new PacedProducers(producers, () -> new PacedProducer(arguments[2], topic, recordBytes, lingerMs))) {
             PairedLoad load = new PairedLoad(recordsPerSecond, recordBytes);
             Side first = new Side(pids(arguments[1]), a);
             Side second = new Side(pids(arguments[3]), b);
@@ -101,10 +102,10 @@ public final class PairedLoad {
     }
 
     private Turn turn(Side side) throws ExecutionException, InterruptedException {
-        send(side.producer(), LEAD_IN_SECONDS);
+        send(side.producers(), LEAD_IN_SECONDS);
         double brokers = side.cpuSeconds();
         double client = ownCpuSeconds();
-        Sent sent = send(side.producer(), TURN_SECONDS);
+        Sent sent = send(side.producers(), TURN_SECONDS);
         Thread.sleep(AFTERWARDS_MS);
         double bytes = (double) sent.records() * recordBytes;
         return new Turn(
@@ -118,12 +119,12 @@ public final class PairedLoad {
     /** What was sent in one go. */
     private record Sent(long records, double seconds, double p50Ms, double p99Ms) {}
 
-    private Sent send(PacedProducer producer, int seconds) throws ExecutionException {
+    private Sent send(PacedProducers producers, int seconds) throws ExecutionException, InterruptedException {
         if (recordsPerSecond == AS_FAST_AS_IT_GOES) {
-            Burst burst = producer.sendAsFastAsItGoes(seconds);
+            Burst burst = producers.sendAsFastAsItGoes(seconds);
             return new Sent(burst.records(), burst.seconds(), Double.NaN, Double.NaN);
         }
-        long[] latencies = producer.send(recordsPerSecond, seconds);
+        long[] latencies = producers.send(recordsPerSecond, seconds);
         return new Sent(
                 latencies.length,
                 seconds,
