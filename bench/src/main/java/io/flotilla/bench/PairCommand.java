@@ -1,7 +1,7 @@
 package io.flotilla.bench;
 
-import io.flotilla.bench.PairRun.Storage;
 import io.flotilla.bench.PairRun.Load;
+import io.flotilla.bench.PairRun.Storage;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.clients.PairedLoad;
 import java.io.IOException;
@@ -62,16 +62,22 @@ public final class PairCommand implements Callable<Integer> {
             description = "Producers that share the load (default: ${DEFAULT-VALUE}).")
     private int producers = 1;
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
     private int partitions = 6;
 
-    @Option(names = "--one-replica", description = "Put the topic on one broker, which leaves a small machine CPU to spare.")
+    @Option(
+            names = "--one-replica",
+            description = "Put the topic on one broker, which leaves a small machine CPU to spare.")
     private boolean oneReplica;
 
     @Option(
             names = "--volume-mb",
             paramLabel = "MB/S",
-            description = "Run on modelled volumes of this speed; needs gcc and two Flotillas. 0 uses the real disk (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Run on modelled volumes of this speed; needs gcc and two Flotillas. 0 uses the real disk (default: ${DEFAULT-VALUE}).")
     private int volumeMb;
 
     @Option(
@@ -85,7 +91,11 @@ public final class PairCommand implements Callable<Integer> {
         check("--rate", rate, PairedLoad.AS_FAST_AS_IT_GOES, MOST_RECORDS);
         check("--record-size", recordBytes, 1, MOST_BYTES);
         check("--linger", lingerMs, 0, MOST_LINGER);
-        check("--producers", producers, 1, rate == PairedLoad.AS_FAST_AS_IT_GOES ? MAX_PRODUCERS : Math.min(rate, MAX_PRODUCERS));
+        check(
+                "--producers",
+                producers,
+                1,
+                rate == PairedLoad.AS_FAST_AS_IT_GOES ? MAX_PRODUCERS : Math.min(rate, MAX_PRODUCERS));
         check("--partitions", partitions, 1, MAX_PARTITIONS);
         check("--volume-mb", volumeMb, 0, MAX_VOLUME_MB);
         check("--sync-micros", syncMicros, 0, MAX_SYNC_MICROS);
@@ -96,11 +106,13 @@ public final class PairCommand implements Callable<Integer> {
         }
         Storage storage = new Storage(partitions, oneReplica, volumeMb, syncMicros);
         if (storage.isModelled() && !systems.stream().allMatch(SystemUnderTest::isFlotilla)) {
-            throw common.refuse("--volume-mb: only Flotilla runs on modelled volumes; use --systems flotilla,flotilla-other");
+            throw common.refuse(
+                    "--volume-mb: only Flotilla runs on modelled volumes; use --systems flotilla,flotilla-other");
         }
         Load load = new Load(rate, recordBytes, lingerMs, producers);
         return Session.run(common, spec.commandLine().getErr(), session -> {
-            new PairRun(session, common, systems, load, storage).run(spec.commandLine().getOut());
+            new PairRun(session, common, systems, load, storage)
+                    .run(spec.commandLine().getOut());
             return 0;
         });
     }

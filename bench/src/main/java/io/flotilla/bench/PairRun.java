@@ -1,6 +1,5 @@
 package io.flotilla.bench;
 
-import java.time.Duration;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.SystemUnderTest;
@@ -14,6 +13,7 @@ import io.flotilla.bench.report.Spread;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,8 @@ final class PairRun {
         }
 
         String text() {
-            return "--rate " + recordsPerSecond + " --record-size " + recordBytes + " --linger " + lingerMs + " --producers " + producers;
+            return "--rate " + recordsPerSecond + " --record-size " + recordBytes + " --linger " + lingerMs
+                    + " --producers " + producers;
         }
     }
 

@@ -9,6 +9,7 @@ import io.flotilla.log.fs.WrappedFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.fs.memory.MemoryHandle;
+import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.Compression;
@@ -21,6 +22,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A busy log writes its next batches while it syncs the last ones. */
 class OverlappedSyncTest {
@@ -142,20 +144,21 @@ class OverlappedSyncTest {
         fixture.close();
     }
 
-    @Test
-    void aFailedSyncFailsWhatWasWrittenMeanwhile() throws IOException {
+    /** A write that fails on an unreadable end stops only its log, which syncs once more. That must not hide the failed sync. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailedSyncFailsWhatWasWrittenMeanwhile(boolean writeFailsFirst) throws IOException {
         open();
         long reported = fixture.log.durableIndex();
         fixture.disk.setFaults((operation, path) -> {
-            if (operation == Operation.SYNC && syncs == 1) {
+            if (operation == Operation.SYNC ? syncs == 1 : writeFailsFirst && isSyncing) {
                 throw new IOException("Input/output error");
             }
         });
         writeBurst();
 
-        assertThat(writesDuringSyncs).isEqualTo(1);
-        assertThat(fixture.failure).isNotNull();
         assertThat(fixture.log.durableIndex()).isEqualTo(reported);
+        assertThat(fixture.failure.kind()).isEqualTo(LogFailure.Kind.IO);
         fixture.kill();
     }
 

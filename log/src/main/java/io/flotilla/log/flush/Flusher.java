@@ -159,11 +159,15 @@ public final class Flusher {
         return queuedBytes.get() > MOST_QUEUED_BYTES;
     }
 
-    /** Syncs a segment that has so many unsynced bytes. */
+    /** Syncs a segment that has so many unsynced bytes. A failure fences the directory. */
     public void syncSegment(FileHandle segment, long bytes) throws IOException {
         segmentSyncs.incrementAndGet();
         try {
             segment.sync();
+        } catch (IOException e) {
+            // At once, because the caller may get the exception of a write that failed meanwhile instead.
+            fence(failureOf(e));
+            throw e;
         } finally {
             segmentSyncs.decrementAndGet();
         }

@@ -76,8 +76,10 @@ public final class PairedLoad {
         int recordBytes = Integer.parseInt(arguments[6]);
         int lingerMs = Integer.parseInt(arguments[7]);
         int producers = Integer.parseInt(arguments[10]);
-        try (var a = new PacedProducers(producers, () -> new PacedProducer(arguments[0], topic, recordBytes, lingerMs));
-                var b = new PacedProducers(producers, () -> new PacedProducer(arguments[2], topic, recordBytes, lingerMs))) {
+        try (var a = new PacedProducers(
+                        producers, () -> new PacedProducer(arguments[0], topic, recordBytes, lingerMs));
+                var b = new PacedProducers(
+                        producers, () -> new PacedProducer(arguments[2], topic, recordBytes, lingerMs))) {
             PairedLoad load = new PairedLoad(recordsPerSecond, recordBytes);
             Side first = new Side(pids(arguments[1]), a);
             Side second = new Side(pids(arguments[3]), b);
