@@ -44,6 +44,7 @@ public final class ScriptedProducer {
     public static final int GROUP_COORDINATOR = 2;
 
     private final CalmCluster cluster;
+    int coordinator = COORDINATOR;
     long id = 1;
     short epoch;
 
@@ -96,7 +97,7 @@ public final class ScriptedProducer {
                 .transactionalId(ID)
                 .transactionTimeoutMs(600_000)
                 .build();
-        InitProducerIdResponse response = ask(COORDINATOR, request, 5, InitProducerIdResponse.class);
+        InitProducerIdResponse response = ask(coordinator, request, 5, InitProducerIdResponse.class);
         if (response.errorCode() == 0) {
             id = response.producerId();
             epoch = response.producerEpoch();
@@ -113,7 +114,7 @@ public final class ScriptedProducer {
                         .map(topic -> new AddPartitionsToTxnRequest.OldTopic(topic, List.of(0)))
                         .toList())
                 .build();
-        return ask(COORDINATOR, request, version, AddPartitionsToTxnResponse.class).resultsByTopicV3AndBelow().stream()
+        return ask(coordinator, request, version, AddPartitionsToTxnResponse.class).resultsByTopicV3AndBelow().stream()
                 .map(topic -> ErrorCode.of(topic.resultsByPartition().get(0).partitionErrorCode()))
                 .toList();
     }
@@ -121,7 +122,7 @@ public final class ScriptedProducer {
     public ErrorCode addOffsets() {
         AddOffsetsToTxnRequest request = new AddOffsetsToTxnRequest(ID, id, epoch, GROUP);
         return ErrorCode.of(
-                ask(COORDINATOR, request, 4, AddOffsetsToTxnResponse.class).errorCode());
+                ask(coordinator, request, 4, AddOffsetsToTxnResponse.class).errorCode());
     }
 
     public CompletableFuture<ErrorCode> produce(int broker, int version, int sequence) {
@@ -189,7 +190,7 @@ public final class ScriptedProducer {
 
     public ErrorCode end(int version, boolean commit) {
         EndTxnResponse response =
-                ask(COORDINATOR, new EndTxnRequest(ID, id, epoch, commit), version, EndTxnResponse.class);
+                ask(coordinator, new EndTxnRequest(ID, id, epoch, commit), version, EndTxnResponse.class);
         if (response.producerId() >= 0) {
             id = response.producerId();
             epoch = response.producerEpoch();
@@ -218,7 +219,7 @@ public final class ScriptedProducer {
 
     public DescribeTransactionsResponse.Transaction describe() {
         return ask(
-                        COORDINATOR,
+                        coordinator,
                         new DescribeTransactionsRequest(List.of(ID), false),
                         0,
                         DescribeTransactionsResponse.class)

@@ -21,6 +21,7 @@ import static io.flotilla.wire.frame.ErrorCode.UNSTABLE_OFFSET_COMMIT;
 import static io.flotilla.wire.frame.ErrorCode.UNSUPPORTED_VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.BrokerApis;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.index.AbortedTransaction;
@@ -37,6 +38,7 @@ import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.JoinGroupResponse;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.ListTransactionsResponse;
+import io.flotilla.wire.message.TransferLeaderRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -243,6 +245,40 @@ class TransactionRequestsTest {
         assertThat(producer.end(5, true)).isEqualTo(NONE);
         cluster.run(1_000);
         assertThat(producer.describe().transactionState()).isEqualTo("CompleteCommit");
+    }
+
+    /** Without its marker, the committed record would join the next transaction, and be aborted with it. */
+    @Test
+    void aCoordinatorThatHasNotHeardOfATopicDoesNotTakeItForDeleted() {
+        cluster = new CalmCluster(Map.of("controller.quorum.voters", "4@" + SimBroker.host(4) + ":9092"));
+        producer = new ScriptedProducer(cluster);
+        cluster.start(4);
+        cluster.runUntil(() -> cluster.image(2).features().areHighest());
+        cluster.createTopic("__transaction_state", 1, 2);
+        cluster.run(500);
+        cluster.network.block(SimBroker.host(4), SimBroker.host(2));
+        cluster.createTopic(TOPIC, 3);
+        assertThat(producer.init()).isEqualTo(NONE);
+        assertThat(producer.addPartitions(3, TOPIC)).containsExactly(NONE);
+        assertThat(cluster.await(producer.produce(3, 11, 0))).isEqualTo(NONE);
+
+        var handOver =
+                new TransferLeaderRequest(replica(1, "__transaction_state").id().topicId(), 0, 2, false, "test");
+        cluster.await(BrokerApis.askItself(cluster.broker(1).broker(), 1, handOver));
+        producer.coordinator = 2;
+        cluster.runUntil(() -> producer.end(4, true) == NONE);
+        cluster.run(4_000);
+        assertThat(cluster.image(2).topic(TOPIC)).isNull();
+
+        cluster.network.unblockAll();
+        producer.coordinator = cluster.leaderOf("__transaction_state-0");
+        cluster.runUntil(() -> producer.addPartitions(3, TOPIC).equals(List.of(NONE)));
+        assertThat(cluster.await(producer.produce(3, 11, 1))).isEqualTo(NONE);
+        assertThat(producer.end(4, false)).isEqualTo(NONE);
+        cluster.runUntil(() -> replica(3, TOPIC).lastStableOffset() > 2);
+        assertThat(aborted(3))
+                .as("only the second record, behind the first one's marker")
+                .containsExactly(2L);
     }
 
     @Test
