@@ -61,6 +61,53 @@ class DirectoryCounterTest {
     }
 
     @Test
+    void aRestoredCopyCannotCountPastWhatItLostInOneLongRun() throws IOException {
+        List<DirectoryStamp> lost = rollBack();
+        for (int i = 0; i < 2 * CounterHistory.MAX_RUNS; i++) {
+            advance();
+        }
+        assertThat(lost).allMatch(counter::lacks);
+    }
+
+    @Test
+    void theLossOfOneCountIsARollbackButAnotherDirectorysStampIsNot() throws IOException {
+        DirectoryStamp lost = rollBack().get(0);
+
+        assertThat(counter.lacks(lost)).isTrue();
+        assertThat(counter.lacks(new DirectoryStamp(new UUID(3, 3), lost.run(), lost.count())))
+                .isFalse();
+    }
+
+    /** The broker decides by this offset which replicas of the restored copy may vote. */
+    @Test
+    void theCopysMetadataOffsetStaysUntilItsRollbackIsHandled() throws IOException {
+        restart().advance(run, 7);
+        DirectoryStamp last = advance();
+        assertThat(restart().metadataOffset()).isEqualTo(7);
+
+        counter.markRolledBack(new DirectoryStamp(ID, last.run(), last.count() + 1));
+        counter.advance(run, 90);
+        counter.save();
+        assertThat(restart().metadataOffset()).isEqualTo(7);
+
+        counter.finishRollback(80);
+        counter.advance(run, 90);
+        assertThat(counter.metadataOffset()).isEqualTo(90);
+    }
+
+    @Test
+    void closingSavesTheStampsOfPeersAndEndsAllWrites() throws IOException {
+        DirectoryStamp stamp = new DirectoryStamp(new UUID(3, 3), 1, 1);
+        restart().remember(2, List.of(stamp));
+        counter.close();
+        byte[] closed = SmallFiles.read(disk, FILE);
+        advance();
+
+        assertThat(SmallFiles.read(disk, FILE)).isEqualTo(closed);
+        assertThat(restart().stampsOf(2)).containsExactly(stamp);
+    }
+
+    @Test
     void aRollbackCountsOnceAndKeepsItsEvidenceUntilItIsStored() throws IOException {
         List<DirectoryStamp> lost = rollBack();
         advance();
@@ -106,6 +153,8 @@ class DirectoryCounterTest {
     @ValueSource(ints = {20, 4096 + 20})
     void oneCorruptSlotIsNoRollback(int position) throws IOException {
         restart();
+        advance();
+        advance();
         advance();
         DirectoryStamp newest = advance();
         disk.flip(FILE, position, 1);
