@@ -447,4 +447,17 @@ class ElectionTest {
         assertThat(core.role()).isEqualTo(Role.CANDIDATE);
         return core.term();
     }
+
+    @Test
+    void aSecondVoteForACandidateWaitsUntilItsTermIsDurable() {
+        RaftCore core = core(DurableState.fresh(THREE));
+        core.step(3, new VoteRequest(1, 0, 0, false, false, 0));
+        assertThat(drain(core)).isEqualTo(new VoteResponse(1, false, true));
+
+        core.step(3, new VoteRequest(2, 0, 0, false, false, 0));
+        Ready ready = core.ready();
+        assertThat(ready.messages()).isEmpty();
+        core.hardStatePersisted(ready.hardState());
+        assertThat(drain(core)).isEqualTo(new VoteResponse(2, false, true));
+    }
 }

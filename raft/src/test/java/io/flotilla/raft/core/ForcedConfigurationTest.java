@@ -359,4 +359,40 @@ class ForcedConfigurationTest {
             assertThat(gap.keptIndex()).isZero();
         });
     }
+
+    /** The survivor may have missed the first recovery, and must still outrank its history. */
+    @Test
+    void aLaterRecoveryOutranksAnEarlierOneAndElectionsDoNot() {
+        for (long nowMs : new long[] {0, 1_800_000_000_000L}) {
+            int first = RecoveryTerms.next(1, nowMs);
+            assertThat(RecoveryTerms.isRecoveryBetween(1, first)).isTrue();
+            assertThat(RecoveryTerms.isRecoveryBetween(first, RecoveryTerms.next(1, nowMs + 3_600_000)))
+                    .isTrue();
+            assertThat(RecoveryTerms.isRecoveryBetween(first, RecoveryTerms.next(first, nowMs)))
+                    .isTrue();
+            assertThat(RecoveryTerms.isRecoveryBetween(first, first + 100)).isFalse();
+        }
+    }
+
+    @Test
+    void withoutARecoveryASnapshotOrAnAppendReplacesAnUncommittedTail() {
+        RaftCore core = survivor();
+        core.forget();
+        assertThat(core.conflictWith(LoneCore.snapshot(2, 2, 2, LoneCore.THREE)))
+                .isNull();
+        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 2, 0))).isNull();
+    }
+
+    @Test
+    void aSnapshotOfAnEarlierTermConflictsOnlyIfItEndsBeyondTheOldLog() {
+        RaftCore old = survivor();
+        old.step(3, append(2, 2, 1, 3, EntryRef.records(3, 3, 2, 1)));
+        int term = RecoveryTerms.next(2, 0);
+        old.learnRecovery(term);
+
+        assertThat(conflictIndex(old, LoneCore.snapshot(term, 2, 1, LoneCore.THREE)))
+                .isZero();
+        assertThat(conflictIndex(old, LoneCore.snapshot(term, 9, 1, LoneCore.THREE)))
+                .isEqualTo(3);
+    }
 }

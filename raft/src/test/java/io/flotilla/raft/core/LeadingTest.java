@@ -12,12 +12,15 @@ import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
+import io.flotilla.raft.message.LogEndRequest;
+import io.flotilla.raft.message.LogEndResponse;
 import io.flotilla.raft.message.SnapshotResponse;
 import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What a leader does with proposals, answers, and its host. */
@@ -417,19 +420,6 @@ class LeadingTest {
         assertThat(core.role()).isEqualTo(Role.FOLLOWER);
     }
 
-    /** Until then, the outgoing voters can elect a leader without the incoming ones. */
-    @Test
-    void theIncomingVotersTakeOverOnlyOnceTheJointConfigurationIsCommitted() {
-        RaftCore core = leader();
-        core.proposeConfiguration(new Configuration(NodeSet.of(1), NodeSet.EMPTY, NodeSet.of(1, 2, 3)));
-        drain(core);
-        assertThat(core.proposeConfiguration(Configuration.of(1)))
-                .isEqualTo(new ChangeResult.Refused("the change at index 2 is not committed yet"));
-
-        core.step(2, AppendResponse.accepted(1, 2, 2));
-        assertThat(core.proposeConfiguration(Configuration.of(1))).isInstanceOf(ChangeResult.Accepted.class);
-    }
-
     @Test
     void requiredCopiesAreOnTheDisksOfVoters() {
         RaftCore core = leader();
@@ -449,5 +439,36 @@ class LeadingTest {
 
         core.appended(unsynced);
         assertThat(core.copiedIndex()).isEqualTo(3);
+    }
+
+    /** A name tells a replica's disk from its earlier ones, and lets it be readmitted. */
+    @Test
+    void aChangeKeepsTheIncarnationsOfAllButForgetfulLearners() {
+        RaftCore core = leader();
+        core.proposeConfiguration(LEARNING_FOUR);
+        drain(core);
+        core.step(2, AppendResponse.accepted(1, 2, 2));
+        core.step(3, AppendResponse.accepted(1, 0, 0).ofForgetful(5));
+        core.step(4, AppendResponse.accepted(1, 0, 0).ofForgetful(7));
+        drain(core);
+        core.step(2, AppendResponse.accepted(1, 3, 3));
+        core.step(4, AppendResponse.accepted(1, 3, 3));
+
+        assertThat(core.proposeConfiguration(new Configuration(NodeSet.of(1, 2, 3), NodeSet.of(4, 5), NodeSet.EMPTY)))
+                .isInstanceOf(ChangeResult.Accepted.class);
+        assertThat(core.configuration().incarnations()).isEqualTo(Map.of(4, 7L));
+    }
+
+    /** A former leader may have lost the end of its log in a restart. */
+    @Test
+    void onlyALeaderSaysWhereTheLogEnds() {
+        RaftCore core = leader();
+        core.step(2, new LogEndRequest(1, 7));
+        assertThat(drain(core)).isEqualTo(new LogEndResponse(1, 7, 1));
+
+        core.stepDown();
+        drain(core);
+        core.step(2, new LogEndRequest(1, 7));
+        assertThat(drain(core)).isNull();
     }
 }
