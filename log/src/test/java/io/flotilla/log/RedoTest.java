@@ -15,6 +15,7 @@ import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -332,6 +333,43 @@ class RedoTest {
         fixture.open();
         assertThat(fixture.log.flags().isForgetful()).isTrue();
         fixture.close();
+    }
+
+    private void openWithRequiredJournal() throws IOException {
+        fixture.hasPeers = true;
+        fixture.open();
+        fixture.directory.raiseFormat(FormatGate.REQUIRED_REDO_JOURNAL.since());
+        fixture.tasks.runAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aJournalFileThatWasNeverUsedIsNoLoss(int appends) throws IOException {
+        openWithRequiredJournal();
+        append(appends, 1);
+        losePower();
+        assertThat(fixture.log.lastIndex()).isEqualTo(appends);
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
+    }
+
+    /** A length of -1 deletes the file. The second append's frame spans bytes 1024 to 2048. */
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 1024, 1536})
+    void aJournalFileThatIsGoneOrCutOffMakesReplicasForgetful(int length) throws IOException {
+        openWithRequiredJournal();
+        append(1, 1);
+        fixture.log.append(Batches.records(Compression.NONE, 600, 1), 1, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+        Path file = RedoJournal.file(LogFixture.ROOT, 0);
+        if (length < 0) {
+            fixture.disk.delete(file);
+        } else {
+            SmallFiles.replace(fixture.disk, file, ByteBuffer.wrap(SmallFiles.read(fixture.disk, file), 0, length));
+        }
+        assertThat(fixture.open().lastIndex()).isLessThan(2);
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
     }
 
     @Test

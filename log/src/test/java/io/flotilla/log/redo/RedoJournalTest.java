@@ -3,6 +3,7 @@ package io.flotilla.log.redo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.log.Seeds;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -167,6 +169,33 @@ class RedoJournalTest {
         assertThat(SmallFiles.read(disk, file)[8192]).isNotZero();
         commit(new Log(1));
         assertThat(entries(0)).hasSize(3);
+    }
+
+    /** Else every replica in the directory would lose its vote to an ordinary power loss. */
+    @Test
+    void aPowerLossAsALapBeginsLeavesTheOldLapWholeOrReplacesIt() throws IOException {
+        Log log = new Log(1);
+        for (int i = 0; i < 6; i++) {
+            commit(log);
+        }
+        journal.settled(log);
+        List<MemoryFileSystem> beforeTheSync = new ArrayList<>();
+        disk.setFaults((operation, path) -> {
+            if (operation == Operation.SYNC && beforeTheSync.isEmpty()) {
+                IntStream.range(0, 30).forEach(seed -> beforeTheSync.add(disk.copy()));
+            }
+        });
+        commit(log);
+
+        Random random = Seeds.random(1);
+        List<Long> laps = new ArrayList<>();
+        for (MemoryFileSystem copy : beforeTheSync) {
+            copy.powerLoss(random);
+            RedoLap found = RedoLap.read(copy, RedoJournal.file(DIRECTORY, 0), ID);
+            assertThat(found.frames()).isEqualTo(found.lap() == 0 ? 4 : 1);
+            laps.add(found.lap());
+        }
+        assertThat(laps).containsOnly(0L, 2L);
     }
 
     @Test

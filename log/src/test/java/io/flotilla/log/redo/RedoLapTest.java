@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What is read of a file of the journal: all that was synced, or that something of it is lost. */
@@ -96,6 +97,47 @@ class RedoLapTest {
         RedoLap lap = RedoLap.read(Arrays.copyOf(file(first(6, 0), frame(6, 1, 100)), 800), DIRECTORY);
         assertThat(lap.frames()).isEqualTo(2);
         assertThat(lap.isTruncated()).isTrue();
+    }
+
+    /** The journal grows before it writes, so no interrupted write leaves a short file. */
+    @Test
+    void aFileWithoutItsSpareSectorIsTruncated() {
+        byte[] whole = file(first(6, 0), frame(6, 1, 1500), new byte[RedoFrame.SECTOR]);
+        for (int end = RedoFrame.SECTOR; end <= whole.length; end += RedoFrame.SECTOR / 2) {
+            assertThat(RedoLap.read(Arrays.copyOf(whole, end), DIRECTORY).isTruncated())
+                    .as("cut at %d", end)
+                    .isEqualTo(end < whole.length);
+        }
+    }
+
+    @Test
+    void aFrameHoldsTheAppendsOfManyLogs() {
+        int[] lengths = IntStream.rangeClosed(1, 200).toArray();
+        assertThat(new LapContent(file(first(6, 0), frame(6, 1, lengths)), DIRECTORY).entries())
+                .extracting(entry -> (int) entry.position() - 1000)
+                .containsExactlyElementsOf(Arrays.stream(lengths).boxed().toList());
+    }
+
+    /** The frame that it replaced may have been a barrier. */
+    @Test
+    void aFrameInAnothersPlaceIsCorruption() {
+        byte[] repeated = frame(6, 1, 90);
+        LapContent content = new LapContent(file(first(6, 0), repeated, repeated, frame(6, 3, 40)), DIRECTORY);
+        assertThat(content.lap().isDamaged()).isTrue();
+        assertThat(content.reliableEntries()).extracting(RedoLap.Entry::frame).containsExactly(3);
+    }
+
+    /** If it passed for a torn frame, a replay would bring back what its logs have cut since. */
+    @Test
+    void aFlippedBitInALongLastFrameOfBarriersVoidsAllBeforeIt() {
+        RedoFrame barriers = new RedoFrame();
+        barriers.clear();
+        IntStream.range(0, 20).forEach(partition -> barriers.addBarrier(new GroupId(GROUP.topicId(), partition)));
+        byte[] whole = file(first(6, 0), frame(6, 1, 90), bytes(barriers, 6, 2));
+
+        LapContent content = new LapContent(flipped(whole, (1024 + 700) * Byte.SIZE), DIRECTORY);
+        assertThat(content.lap().isDamaged()).isTrue();
+        assertThat(content.reliableEntries()).isEmpty();
     }
 
     @Test
@@ -214,7 +256,7 @@ class RedoLapTest {
         assertThat(next.hasLost(RedoLap.read(new byte[0], DIRECTORY)))
                 .as("the file is gone")
                 .isTrue();
-        assertThat(next.hasLost(RedoLap.read(file(first(4, 2)), DIRECTORY)))
+        assertThat(next.hasLost(RedoLap.read(file(first(4, 2), frame(4, 1, 90), frame(4, 2, 40)), DIRECTORY)))
                 .as("it was put back to what it had two laps before")
                 .isTrue();
         assertThat(RedoLap.read(whole, DIRECTORY).hasLost(RedoLap.read(new byte[0], DIRECTORY)))
@@ -247,7 +289,7 @@ class RedoLapTest {
             assertThat(lap.lap()).as("bit %s", bit).isEqualTo(6);
             assertThat(lap.isDamaged()).as("bit %s", bit).isTrue();
         }
-        byte[] lost = file(first, frame(6, 1, 900), frame(6, 2, 40));
+        byte[] lost = file(first, frame(6, 1, 900), frame(6, 2, 40), frame(4, 7, 40));
         Arrays.fill(lost, 0, RedoFrame.SECTOR, (byte) 0);
         RedoLap lap = RedoLap.read(lost, DIRECTORY);
         assertThat(lap.lap()).isEqualTo(6);
