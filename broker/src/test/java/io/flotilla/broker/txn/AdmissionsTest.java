@@ -98,6 +98,17 @@ class AdmissionsTest extends CoordinatorFixture {
         assertThat(lastSent().partitions()).containsExactly(B);
     }
 
+    /** The record of a v1 commit still lists its partitions. */
+    @Test
+    void aCommittedTransactionAdmitsNoLateBatchAndItsPartitionCanBeginTheNext() {
+        ProducerEpoch producer = end(begin(false), true, false).producer();
+        assertThat(verify(producer, A, log.term())).isCompletedWithValue(List.of(TRANSACTION_ABORTABLE));
+        add(producer, A, false);
+        assertThat(end(producer, false, false).error()).isEqualTo(NONE);
+        assertThat(lastSent().marker().commit()).isFalse();
+        assertThat(lastSent().partitions()).containsExactly(A);
+    }
+
     @Test
     void aSuccessorAdmitsNoLateBatchOfAnAbortedTransaction() {
         holdMarkers = true;

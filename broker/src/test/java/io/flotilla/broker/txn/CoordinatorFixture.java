@@ -38,8 +38,10 @@ abstract class CoordinatorFixture {
     TransactionRules rules = TransactionRules.TRANSACTIONS;
     boolean reserves = true;
     boolean holdMarkers;
+    long expirationMs = EXPIRATION_MS;
     private long nextId = 100;
     private MachineHost<TransactionMachine> host;
+    TransactionServices services;
     TestPartition log;
 
     record Sent(TransactionMarker marker, List<TxnPartition> partitions, CompletableFuture<ErrorCode> written) {}
@@ -52,8 +54,8 @@ abstract class CoordinatorFixture {
     }
 
     private MachineHost<TransactionMachine> newHost() {
-        TransactionServices services = new TransactionServices(
-                new TransactionSettings(60_000, 1_000, () -> EXPIRATION_MS, 10_000),
+        services = new TransactionServices(
+                new TransactionSettings(60_000, 1_000, () -> expirationMs, 10_000),
                 rules,
                 () -> reserves,
                 heap,

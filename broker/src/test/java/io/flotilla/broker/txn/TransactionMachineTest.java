@@ -13,6 +13,7 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.TransactionOutcomesResponse;
 import io.flotilla.wire.record.TransactionMarker;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -179,6 +180,7 @@ class TransactionMachineTest extends CoordinatorFixture {
         ProducerEpoch old = begin(true);
         if (byTimeout) {
             loop.advance(2 * TIMEOUT_MS);
+            assertThat(sent).hasSize(1);
         }
         ProducerEpoch next = byTimeout
                 ? end(old, false, true).producer()
@@ -290,6 +292,73 @@ class TransactionMachineTest extends CoordinatorFixture {
     }
 
     @Test
+    void anOpenTransactionKeepsItsIdAndTimesOutFromItsStart() {
+        expirationMs = 1;
+        loop.advance(9_000); // Ids expire every 10 s.
+        ProducerEpoch producer = begin(true);
+        loop.advance(TIMEOUT_MS - 1_000);
+        assertThat(add(producer, B, true)).isEqualTo(NONE);
+        loop.advance(2_000);
+        assertThat(state()).isEqualTo(TransactionState.COMPLETE_ABORT);
+    }
+
+    @Test
+    void eachPartitionOfATopicGetsItsMarker() {
+        TxnPartition second = new TxnPartition(A.topic(), 1);
+        ProducerEpoch producer = begin(true);
+        add(producer, second, true);
+        end(producer, true, true);
+        assertThat(lastSent().partitions()).containsExactly(A, second);
+    }
+
+    @Test
+    void theNextCoordinatorLetsAnOpenTransactionGoOn() {
+        ProducerEpoch producer = begin(false);
+        failOver();
+        assertThat(sent).isEmpty();
+        List<ErrorCode> verified = ask(machine -> machine.verifyPartitions(ID, producer, List.of(A), 1));
+        assertThat(verified).containsExactly(NONE);
+        assertThat(add(producer, A, false)).isEqualTo(NONE);
+    }
+
+    /** The next coordinator would find no decision, and the partitions without a marker would abort. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void neitherANewProducerNorAnEmptyAbortReplacesACommitThatLacksMarkers(boolean newProducer) {
+        holdMarkers = true;
+        ProducerEpoch producer = end(begin(true), true, true).producer();
+        CompletableFuture<TxnResult> next = submit(machine -> newProducer
+                ? machine.initProducer(ID, TIMEOUT_MS, ProducerEpoch.NONE)
+                : machine.end(ID, producer, false, true));
+        assertThat(next).isNotDone();
+        sent.clear();
+        failOver();
+        assertThat(sent).extracting(Sent::marker).containsExactly(new TransactionMarker(100, (short) 1, true, 2));
+    }
+
+    @Test
+    void aReplacedProducerCannotPassItsEpochOffAsARetry() {
+        ProducerEpoch old = init(ProducerEpoch.NONE).producer();
+        ProducerEpoch producer = begin(false);
+        List<ErrorCode> verified = ask(machine -> machine.verifyPartitions(ID, old, List.of(A), -1));
+        assertThat(verified).containsExactly(PRODUCER_FENCED);
+        end(producer, true, false);
+        init(ProducerEpoch.NONE);
+        assertThat(init(producer).error()).isEqualTo(PRODUCER_FENCED);
+    }
+
+    @Test
+    void onlyTheProducerThatCommittedLearnsTheNextEpoch() {
+        ProducerEpoch producer = begin(true);
+        end(producer, true, true);
+        ProducerEpoch stranger = new ProducerEpoch(7, producer.epoch());
+        assertThat(end(stranger, true, true).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(init(stranger).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(init(producer)).isEqualTo(TxnResult.ok(next(producer)));
+        assertThat(outcome(producer, A)).as("for a lost marker").isEqualTo(TransactionOutcome.COMMIT);
+    }
+
+    @Test
     void badRequestsChangeNothing() {
         ProducerEpoch stale = init(ProducerEpoch.NONE).producer();
         ProducerEpoch producer = begin(false);
@@ -332,6 +401,35 @@ class TransactionMachineTest extends CoordinatorFixture {
         failOver();
         assertThat(outcome(producer, A)).isEqualTo(TransactionOutcome.COMMIT);
         assertThat(outcome(producer, B)).isEqualTo(TransactionOutcome.ABORT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aHangingTransactionWaitsForMarkersUnderWayAndThenFollowsTheDecision(boolean v2, boolean commit) {
+        ProducerEpoch producer = begin(v2);
+        holdMarkers = true;
+        end(producer, commit, v2);
+        assertThat(outcome(producer, A)).isEqualTo(TransactionOutcome.IN_PROGRESS);
+        writeMarkers();
+        assertThat(outcome(producer, A)).isEqualTo(commit ? TransactionOutcome.COMMIT : TransactionOutcome.ABORT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHangingTransactionOfAnEarlierEpochDoesNotJoinALaterCommit(boolean v2) {
+        ProducerEpoch fenced = begin(v2);
+        end(begin(v2), true, v2);
+        assertThat(outcome(fenced, A)).isEqualTo(TransactionOutcome.ABORT);
+    }
+
+    @Test
+    void aCoordinatorThatDoesNotKnowAProducerDoesNotOverruleTheOneThatDoes() {
+        List<Byte> running = List.of(TransactionOutcome.IN_PROGRESS.code());
+        List<Byte> unknown = List.of(TransactionOutcome.UNKNOWN.code());
+        List<TransactionOutcomesResponse> answers = List.of(
+                new TransactionOutcomesResponse(NONE.code(), List.of(0), running),
+                new TransactionOutcomesResponse(NONE.code(), List.of(1), unknown));
+        assertThat(TransactionCoordinators.merge(answers, 1).outcomes()).isEqualTo(running);
     }
 
     @Test

@@ -21,14 +21,24 @@ import static io.flotilla.wire.frame.ErrorCode.UNSTABLE_OFFSET_COMMIT;
 import static io.flotilla.wire.frame.ErrorCode.UNSUPPORTED_VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.Broker;
 import io.flotilla.broker.BrokerApis;
+import io.flotilla.broker.internaltopic.BrokerChannel;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.txn.TransactionOutcome;
+import io.flotilla.broker.txnpartition.HangingTransactions;
+import io.flotilla.broker.txnpartition.MarkerWriter;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.DescribeTransactionsResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
@@ -38,6 +48,7 @@ import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.JoinGroupResponse;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.ListTransactionsResponse;
+import io.flotilla.wire.message.TransactionOutcomesResponse;
 import io.flotilla.wire.message.TransferLeaderRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -332,6 +344,70 @@ class TransactionRequestsTest {
         producer.deleteTopic("__transaction_state");
         cluster.runUntil(() -> replica(3, TOPIC).lastStableOffset() == 2);
         assertThat(aborted(3)).containsExactly(0L);
+    }
+
+    /** In the first protocol both have the same epoch, so the partition would accept the marker. */
+    @Test
+    void aLateOutcomeOfOneTransactionDoesNotEndTheNext() {
+        start(3, 3);
+        beginV1(0);
+        assertThat(producer.end(4, true)).isEqualTo(NONE); // Tells the partition the coordinator's epoch.
+        beginV1(1);
+        CompletableFuture<TransactionOutcomesResponse> answer = new CompletableFuture<>();
+        CompletableFuture<Void> checked = hangingCheck(3, answer).check(0);
+        cluster.runUntil(() -> answer.getNumberOfDependents() > 0);
+
+        assertThat(producer.end(4, true)).isEqualTo(NONE);
+        beginV1(2);
+        answer.complete(
+                new TransactionOutcomesResponse(NONE.code(), List.of(0), List.of(TransactionOutcome.COMMIT.code())));
+        cluster.await(checked);
+        cluster.run(100);
+        assertThat(replica(3, TOPIC).lastStableOffset())
+                .as("the start of the open transaction")
+                .isEqualTo(4);
+    }
+
+    private void beginV1(int sequence) {
+        assertThat(producer.addPartitions(3, TOPIC)).containsExactly(NONE);
+        assertThat(cluster.await(producer.produce(3, 11, sequence))).isEqualTo(NONE);
+    }
+
+    /** Returns a broker's check for hanging transactions, with the given answer from the coordinator. */
+    private HangingTransactions hangingCheck(int id, CompletableFuture<TransactionOutcomesResponse> answer) {
+        Broker broker = cluster.broker(id).broker();
+        MetadataCache metadata = new MetadataCache() {
+            @Override
+            public MetadataImage image() {
+                return broker.image();
+            }
+
+            @Override
+            public void subscribe(Consumer<MetadataImage> listener) {}
+        };
+        BrokerChannel channel = new BrokerChannel() {
+            @Override
+            @SuppressWarnings("unchecked") // The check calls only TransactionOutcomes.
+            public <R extends ApiMessage> CompletableFuture<R> call(int brokerId, ApiKey api, ApiMessage request) {
+                return (CompletableFuture<R>) answer;
+            }
+        };
+        MarkerWriter markers = new MarkerWriter(metadata, broker.replicas(), null, broker.clock());
+        return new HangingTransactions(
+                broker.view(),
+                broker.replicas(),
+                null,
+                channel,
+                markers,
+                broker.clock(),
+                new Metrics().counter("ended", "Ended"));
+    }
+
+    @Test
+    void noMarkerEntersTheCoordinatorsOwnLog() {
+        start(3, 3);
+        assertThat(producer.writeAbortMarker(COORDINATOR, "__transaction_state"))
+                .isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
     }
 
     @ParameterizedTest
