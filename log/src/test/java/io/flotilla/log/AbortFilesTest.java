@@ -304,4 +304,51 @@ class AbortFilesTest extends TransactionalLog {
         new Verifier(fixture.disk, problems::add).verify(fixture.path());
         assertThat(problems).extracting(Problem::file).containsExactly(file(6));
     }
+
+    /** The first entry of the file begins after the second. */
+    @Test
+    void aRebuiltFileHidesALongTransactionFromASmallFetch() throws IOException {
+        allowAbortFiles();
+        write(7, "a", "aborted");
+        write(8, "b", "aborted");
+        end(8, ABORT);
+        end(7, ABORT);
+        roll();
+        fixture.disk.delete(file(2));
+
+        assertThat(readCommitted(fixture, 1)).isEmpty();
+    }
+
+    @Test
+    void aRebuildTakesNoCorruptOffset() throws IOException {
+        writeSpanningAbort();
+        fixture.disk.delete(file(6));
+        Path segment = SegmentFiles.log(fixture.path(), 0);
+        fixture.disk.flip(segment, Long.BYTES - 1, 4);
+        assertThat(fixture.await(fetch(5))).isInstanceOf(ReadResult.Unavailable.class);
+        fixture.disk.flip(segment, Long.BYTES - 1, 4);
+
+        assertThatThrownBy(() -> aborted(0, 1)).isInstanceOf(CorruptAbortFileException.class);
+        fixture.tasks.runAll();
+        assertThat(aborted(0, 1)).containsExactly(new AbortedTransaction(7, 0, 6));
+    }
+
+    @Test
+    void newAbortsDoNotOverwriteAFileThatWaitsForItsRebuild() throws IOException {
+        allowAbortFiles();
+        fixture.log.reconfigure(LARGE_SEGMENTS);
+        abort(LogAborts.MIN_APPEND);
+        commitAll();
+        fixture.disk.delete(file(1));
+        Path segment = SegmentFiles.log(fixture.path(), 0);
+        fixture.disk.flip(segment, 65, 1);
+        assertThatThrownBy(() -> aborted(0, 1)).isInstanceOf(CorruptAbortFileException.class);
+        abort(LogAborts.MIN_APPEND);
+        commitAll();
+        fixture.disk.flip(segment, 65, 1);
+
+        assertThatThrownBy(() -> aborted(0, 1)).isInstanceOf(CorruptAbortFileException.class);
+        fixture.tasks.runAll();
+        assertThat(readCommitted()).isEmpty();
+    }
 }

@@ -67,7 +67,10 @@ abstract class CompactedLog {
     }
 
     void compact(long everywhere) throws IOException {
-        CompactionPlan plan = plan(0, everywhere);
+        compact(plan(0, everywhere));
+    }
+
+    void compact(CompactionPlan plan) throws IOException {
         assertThat(plan).isNotNull();
         try (Compactor compactor = new Compactor(fixture.disk, plan)) {
             for (Compactor.Progress next = compactor.step(1 << 20); ; next = compactor.step(1 << 20)) {

@@ -7,14 +7,20 @@ import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.compact.Retention;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.dir.OpenResult;
+import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.DamagedSpot;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.model.SegmentInfo;
+import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -251,6 +257,24 @@ class CompactionSwapTest extends CompactedLog {
         assertThat(fixture.log.segments()).extracting(SegmentInfo::baseOffset).containsExactly(0L, 2L);
     }
 
+    @Test
+    void aCrashDuringAMergeThatWouldKeepTheFirstSizeLosesNoRecord() throws IOException {
+        append("a", "x".repeat(100 + RecordBatch.HEADER_BYTES));
+        roll();
+        append("a", "y".repeat(100));
+        roll();
+        try (Compactor compactor = new Compactor(fixture.disk, plan(0, EVERYWHERE))) {
+            swapNext(compactor);
+            killBeforeTheMergedSegmentIsRemoved();
+        }
+        fixture.open();
+        append("b", "1");
+        roll();
+        compact(EVERYWHERE);
+
+        assertThat(records()).containsExactly("0..0", "a=" + "y".repeat(100), "b=1");
+    }
+
     private CompletableFuture<Boolean> swapNext(Compactor compactor) throws IOException {
         return fixture.log.compaction().swap(((Compactor.Progress.Compacted) compactor.step(1 << 20)).segment());
     }
@@ -316,6 +340,7 @@ class CompactionSwapTest extends CompactedLog {
             assertThat(fixture.await(fixture.log.compaction().swap(compacted.segment())))
                     .isFalse();
         }
+        assertThat(fixture.failure).isNull();
         assertThat(records()).containsExactly("b=1");
     }
 
@@ -342,6 +367,7 @@ class CompactionSwapTest extends CompactedLog {
         fixture.tasks.runAll();
         SettledParts parts = new SettledParts(fixture.log);
         assertThat(parts.look()).isEmpty();
+        assertThat(parts.look()).as("still not committed").isEmpty();
 
         fixture.log.truncateFrom(1);
         append("a", "committed");
@@ -352,5 +378,89 @@ class CompactionSwapTest extends CompactedLog {
 
         fixture.log.committed(2);
         assertThat(parts.look()).extracting(SettledParts.Part::bytes).containsExactly(fixture.log.sizeInBytes());
+    }
+
+    @Test
+    void aReadThatEndsInTheMiddleOfASwapIsDoneAgain() throws IOException {
+        append("a", "1");
+        append("a", "2");
+        roll();
+        try (Compactor compactor = new Compactor(fixture.disk, plan(0, EVERYWHERE))) {
+            fixture.tasks.runAll();
+            // The next read starts at the file position where this one ended.
+            fixture.fetch(0, 2, 1).bytes().release();
+            CompletableFuture<ReadResult> read = fixture.log.fetch(1, 2, 1 << 20, true);
+            List<Runnable> reading = fixture.tasks.takeBackground();
+            swapNext(compactor);
+            fixture.disk.setFaults((operation, path) -> {
+                if (operation == Operation.SYNC_DIRECTORY) {
+                    fixture.disk.setFaults(Faults.none());
+                    reading.forEach(Runnable::run);
+                    fixture.tasks.runLoop();
+                }
+            });
+
+            assertThat(fixture.await(read)).isInstanceOfSatisfying(ReadResult.Batches.class, batches -> {
+                assertThat(spans(batches.bytes())).containsExactly("1..1");
+                batches.bytes().release();
+            });
+        }
+    }
+
+    @Test
+    void aPeersBatchesAreNotWrittenIntoASegmentThatIsBeingSwappedIn() throws IOException {
+        append("a", "1");
+        append("a", "2");
+        roll();
+        ByteBuf peers = fixture.entries(1, 1, 1 << 20).bytes();
+        try (Compactor compactor = new Compactor(fixture.disk, plan(0, EVERYWHERE))) {
+            swapNext(compactor);
+            DamagedSpot spot = new DamagedSpot(0, 0, fixture.log.sizeInBytes(), 1, 0, 1, 2);
+            assertThat(fixture.await(fixture.log.repairs().repair(spot, peers)))
+                    .isInstanceOf(RepairResult.Refused.class);
+        }
+        assertThat(records()).containsExactly("0..0", "a=2");
+    }
+
+    @Test
+    void aCompactedSegmentOfAnUnopenedLogIsNotOfferedForRepair() throws IOException {
+        append("a", "1");
+        append("a", "2");
+        roll();
+        compact(EVERYWHERE);
+        LogFixture crashed = new LogFixture(fixture.disk.copy());
+        crashed.hasPeers = true;
+        crashed.disk.killProcess();
+        crashed.disk.delete(SegmentFiles.log(crashed.path(), 0));
+
+        assertThat(crashed.tryOpen())
+                .isInstanceOfSatisfying(OpenResult.Damaged.class, damaged -> assertThat(damaged.spot())
+                        .isNull());
+    }
+
+    /** The older snapshot ends in the middle of a segment whose batches have moved since. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotFromBeforeACompactionCostsNoRecord(boolean newerAreGone) throws IOException {
+        // As large as an empty batch and the next record, so the snapshot seems to end between two batches.
+        append("a", "x".repeat(61));
+        fixture.log.committed(1);
+        fixture.closeAndReopen();
+        Path older = SegmentFiles.snapshot(fixture.path(), 1);
+        byte[] olderBytes = SmallFiles.read(fixture.disk, older);
+        append("b", "1");
+        append("a", "2");
+        roll();
+        compact(EVERYWHERE);
+        fixture.close();
+        Path newer = SegmentFiles.snapshot(fixture.path(), 3);
+        fixture.disk.flip(newer, 20, 1);
+        if (newerAreGone) {
+            fixture.disk.delete(newer);
+        }
+        SmallFiles.replace(fixture.disk, older, ByteBuffer.wrap(olderBytes));
+
+        fixture.open();
+        assertThat(records()).containsExactly("0..0", "b=1", "a=2");
     }
 }

@@ -45,4 +45,18 @@ class ConfigurationHistoryTest {
                 .map(configuration -> (int) configuration.bytes()[0])
                 .toList();
     }
+
+    @Test
+    void keepsTheOneBeforeALogThatStartsWithAnother() throws IOException {
+        PartitionLog log = fixture.open();
+        log.append(Batches.zeros(10), 1, 0);
+        log.roll();
+        log.committed(1);
+        configure(1);
+        log.retention().advanceLogStart(1);
+        log.truncateFrom(2);
+
+        assertThat(contents(log.configurations())).containsExactly(42);
+        fixture.close();
+    }
 }

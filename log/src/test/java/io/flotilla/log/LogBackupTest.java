@@ -28,6 +28,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies a log to a store, and builds another from the copy. */
@@ -92,6 +93,7 @@ class LogBackupTest extends TransactionalLog {
             target.directory.logs().create(ID, log);
         }
         target.kill();
+        target.disk.powerLoss(Seeds.nothingKept());
         PartitionLog restored = target.open();
         assertThat(target.report.scannedBytes()).isZero();
         assertThat(restored.logStartOffset()).isEqualTo(copy.startOffset());
@@ -283,5 +285,48 @@ class LogBackupTest extends TransactionalLog {
                             .filter(record -> Long.parseLong(record.substring(2)) < cut || compacted.contains(record))
                             .toList());
         }
+    }
+
+    @Test
+    void onlyRecordsThatAreCommittedDecidedAndWrittenAreUploaded() throws IOException {
+        append("a", "1");
+        fixture.log.committed(1);
+        assertThat(fixture.log.backup().canUpload(0)).as("not written").isFalse();
+        append("b", "2");
+        write(7, "c", "3");
+        fixture.tasks.runAll();
+        assertThat(plan(Generation.EMPTY, 1_000).run(store).orElseThrow().endOffset())
+                .isEqualTo(1);
+
+        commitAll();
+        assertThat(plan(Generation.EMPTY, 1_000).run(store).orElseThrow().endOffset())
+                .isEqualTo(2);
+        assertThat(fixture.log.backup().canUpload(2)).as("not decided").isFalse();
+    }
+
+    @Test
+    void aCopyOfAnotherHistoryIsNotContinued() throws IOException {
+        term = 2;
+        append("a", "1");
+        append("b", "2");
+        Generation copy = extend(Generation.EMPTY, 2, 1_000);
+        LogBackup backup = fixture.log.backup();
+
+        assertThat(backup.hasDivergedFrom(copy)).isFalse();
+        assertThat(backup.hasDivergedFrom(new Generation(0, 2, 1, copy.objects(), 0, 0)))
+                .isTrue();
+        assertThat(backup.hasDivergedFrom(new Generation(0, 3, 2, copy.objects(), 0, 0)))
+                .isTrue();
+    }
+
+    /** The log has two records of term 2, and its leader is in term 4. */
+    @ParameterizedTest
+    @CsvSource({"2, 2, false", "3, 1, false", "4, 2, true", "3, 3, true", "1, 2, true"})
+    void aSaveIsForeignUnlessAnEarlierLeaderOfThisLogCanHaveMadeIt(int savedTerm, long endOffset, boolean foreign) {
+        term = 2;
+        append("a", "1");
+        append("b", "2");
+
+        assertThat(fixture.log.backup().isForeign(savedTerm, endOffset, 4)).isEqualTo(foreign);
     }
 }

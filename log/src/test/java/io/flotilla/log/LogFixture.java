@@ -65,6 +65,8 @@ public final class LogFixture {
     public boolean hasPeers;
     /** Somebody has said that the log is to go on without what is damaged. */
     public boolean acceptsLosses;
+    /** If not null, it replaces what {@link #hasPeers} and {@link #acceptsLosses} say. */
+    public Losses losses;
     /** Opening reads the whole log, as it does for the cluster metadata of a single broker. */
     public boolean checksInFull;
     /** Enough for all that a test writes, by default. */
@@ -104,6 +106,9 @@ public final class LogFixture {
     }
 
     private Losses losses() {
+        if (losses != null) {
+            return losses;
+        }
         if (acceptsLosses) {
             return Losses.ACCEPTED;
         }

@@ -9,8 +9,10 @@ import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -426,5 +428,19 @@ class PartitionLogTest {
         assertThat(fixture.log.retention().forgetProducers(62_000, 60_000)).isFalse();
         assertThat(fixture.log.producers().size()).isZero();
         fixture.close();
+    }
+
+    @Test
+    void refusesAPartOfABatchAndABatchThatTakesNoOffset() throws IOException {
+        LogFixture follower = new LogFixture();
+        follower.open();
+        ByteBuf part = Batches.zeros(100).writerIndex(80);
+        assertThatThrownBy(() -> follower.log.appendReplicated(part, 0, true)).hasMessageContaining("No whole batch");
+        ByteBuf backwards = Unpooled.buffer();
+        EmptyBatch.write(backwards, 0, -1, 1);
+        assertThatThrownBy(() -> follower.log.appendReplicated(backwards, 0, true))
+                .hasMessageContaining("last offset delta");
+        assertThat(follower.log.lastIndex()).isZero();
+        follower.close();
     }
 }

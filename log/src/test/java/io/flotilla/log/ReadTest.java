@@ -306,4 +306,39 @@ class ReadTest {
         assertThat(fixture.await(fixture.log.fetch(7, RECORDS, 100, true))).isInstanceOf(ReadResult.Damaged.class);
         fixture.close();
     }
+
+    /** Offset 2 becomes 3, so the batch before the wanted one seems to be it. */
+    @Test
+    void neverServesABatchWhoseCorruptOffsetIsTheWantedOne() throws IOException {
+        commitAndReopen();
+        Path segment = SegmentFiles.log(fixture.path(), 0);
+        fixture.disk.flip(segment, 2 * fixture.log.sizeInBytes() / RECORDS + Long.BYTES - 1, 1);
+
+        ReadResult result = fixture.await(fixture.log.fetch(3, RECORDS, 1, true));
+        assertThat(result).isInstanceOf(ReadResult.Damaged.class);
+        fixture.close();
+    }
+
+    @Test
+    void aSearchThatATruncationOvertookSeesTheNewEntries() {
+        fixture.log.committed(10);
+        CompletableFuture<RecordPosition> found = fixture.log.findByTimestamp(20, RECORDS);
+        fixture.tasks.runBackground();
+        fixture.log.truncateFrom(11);
+        fixture.log.append(Batches.records(Compression.NONE, 100, 25), 1, 0);
+
+        assertThat(fixture.await(found).offset()).isEqualTo(10);
+        fixture.close();
+    }
+
+    @Test
+    void aSearchThatRetentionOvertookFindsNoDeletedRecord() {
+        fixture.log.committed(RECORDS);
+        CompletableFuture<RecordPosition> found = fixture.log.findByTimestamp(0, RECORDS);
+        fixture.tasks.runBackground();
+        fixture.log.retention().advanceLogStart(20);
+
+        assertThat(fixture.await(found).offset()).isEqualTo(20);
+        fixture.close();
+    }
 }

@@ -10,6 +10,7 @@ import io.flotilla.log.model.Damage;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,6 +51,14 @@ abstract class RecoveryFixture {
     void truncate(Path file, long size) throws IOException {
         try (FileHandle handle = fixture.disk.open(file, FileSystem.Access.WRITE)) {
             handle.truncate(size);
+        }
+    }
+
+    /** Overwrites or extends a file, durably. */
+    void write(Path file, long position, ByteBuffer bytes) throws IOException {
+        try (FileHandle handle = fixture.disk.open(file, FileSystem.Access.WRITE)) {
+            handle.write(new ByteBuffer[] {bytes}, 1, position);
+            handle.sync();
         }
     }
 

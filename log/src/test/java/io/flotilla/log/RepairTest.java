@@ -16,6 +16,7 @@ import io.flotilla.log.recovery.LogMatch;
 import io.flotilla.log.recovery.UnopenedLog;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.SegmentPatch;
+import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -24,12 +25,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage below the commit point is found, never served, and repaired from a replica that has the same entries. */
 class RepairTest {
@@ -418,5 +421,64 @@ class RepairTest {
 
         assertThat(unopened.match(spot, same, RECORDS)).isEqualTo(new LogMatch(same.readableBytes(), 1));
         assertThat(unopened.match(spot, other, RECORDS)).isEqualTo(new LogMatch(0, 0));
+    }
+
+    @Test
+    void aRepairSurvivesAPowerLoss() throws IOException {
+        bad.disk.flip(segment(0), 200, 1);
+        repairOpen(1 << 20);
+        bad.kill();
+        bad.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(SmallFiles.read(bad.disk, segment(0))).isEqualTo(SmallFiles.read(good.disk, segment(0)));
+    }
+
+    @Test
+    void aPeersBatchThatIsLongerThanTheRestOfTheSegmentIsRefused() throws IOException {
+        bad.disk.flip(segment(0), 200, 1);
+        DamagedSpot spot = bad.await(bad.log.repairs().find(damage()));
+        ByteBuf longer = Batches.records(Compression.NONE, 2000, 1);
+        RecordBatch header = new RecordBatch().wrap(longer, 0);
+        header.setBaseOffset(spot.offset());
+        header.setPartitionLeaderEpoch(spot.term());
+
+        assertThat(bad.await(bad.log.repairs().repair(spot, longer))).isInstanceOf(RepairResult.Refused.class);
+    }
+
+    /** The peer has committed another entry in the place of this log's uncommitted one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRepairEndsAtTheCommitMarkAndCorruptionBeyondItCostsTheVote(boolean goesBeyond) throws IOException {
+        // Else the journal would repair it.
+        bad.directory.setRedoBytes(0);
+        int term = bad.log.lastTerm();
+        for (LogFixture replica : List.of(good, bad)) {
+            replica.log.committed(replica.log.append(Batches.zeros(10), term, 0));
+            replica.tasks.runAll();
+            replica.directory.markCommitted();
+            replica.tasks.runAll();
+        }
+        long mark = bad.log.lastIndex();
+        long end = size(lastSegment());
+        bad.log.append(Batches.records(Compression.NONE, 10, 1), term, 0);
+        bad.tasks.runAll();
+        good.log.append(Batches.leaderChange(2, term + 1), term + 1, 0);
+        good.log.committed(mark + 1);
+        bad.kill();
+        bad.disk.flip(lastSegment(), end - 5, 1);
+        if (goesBeyond) {
+            bad.disk.flip(lastSegment(), end + 10, 1);
+        }
+
+        DamagedSpot spot = ((OpenResult.Damaged) bad.tryOpen()).spot();
+        byte[] before = SmallFiles.read(bad.disk, lastSegment());
+        ByteBuf batches = fromPeer(spot, 1 << 20);
+        bad.directory.logs().repair(LogFixture.ID, spot, batches, true);
+        batches.release();
+
+        byte[] after = SmallFiles.read(bad.disk, lastSegment());
+        assertThat(Arrays.copyOfRange(after, (int) end, after.length))
+                .isEqualTo(Arrays.copyOfRange(before, (int) end, before.length));
+        assertThat(bad.directory.logs().isForgetful(LogFixture.ID)).isEqualTo(goesBeyond);
     }
 }

@@ -303,4 +303,16 @@ class SnapshotInstallTest {
                         new MirrorHistory())
                 .encode();
     }
+
+    @Test
+    void whatWasDurableOfTheReplacedLogDoesNotCountForTheNewOne() throws IOException {
+        LogFixture follower = follower();
+        follower.log.installSnapshot(fiveRaftEntries());
+        follower.log.append(Batches.records(Compression.NONE, 10, 1), 3, 0);
+        assertThat(follower.log.durableIndex()).isLessThan(5);
+
+        follower.tasks.runAll();
+        assertThat(follower.durable).last().isEqualTo(6L);
+        follower.close();
+    }
 }

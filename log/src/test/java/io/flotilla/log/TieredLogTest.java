@@ -12,7 +12,9 @@ import io.flotilla.log.inspect.Dump;
 import io.flotilla.log.inspect.Fact;
 import io.flotilla.log.inspect.Problem;
 import io.flotilla.log.inspect.Verifier;
+import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ManifestCodec;
@@ -124,6 +126,19 @@ class TieredLogTest {
 
         assertThat(leader.open().logStartOffset()).isZero();
         assertThat(leader.log.localStartOffset()).isPositive();
+    }
+
+    @Test
+    void aReplicaThatMayTrimGivesUpNoSegmentsThatFollowItsObjects() throws IOException {
+        appendUpload();
+        commitAll(leader);
+        leader.close();
+        for (long base = 0; base < 40; base++) {
+            leader.disk.delete(SegmentFiles.log(leader.path(), base));
+        }
+        leader.losses = Losses.TRIMMED;
+
+        assertThat(leader.tryOpen()).isInstanceOf(OpenResult.Damaged.class);
     }
 
     @Test
@@ -322,5 +337,56 @@ class TieredLogTest {
         assertThat(survivor.log.logStartOffset()).isEqualTo(firstLocal).isGreaterThan(10);
         assertThat(survivor.log.manifest().objects()).isEmpty();
         assertThat(survivor.log.tiering().expiredObjects()).isEmpty();
+    }
+
+    /** Objects are deleted once the entry is committed. */
+    @Test
+    void aLogStartIsSyncedBeforeItCountsAlsoWithWriteCaching() throws IOException {
+        tier();
+        leader.log.reconfigure(leader.config.toBuilder().writeCaching(true).build());
+        leader.tasks.runAll();
+        long index = leader.log.append(Batches.logStart(10), leader.log.lastTerm(), 0);
+        leader.tasks.runAll();
+        assertThat(leader.log.durableIndex()).isEqualTo(index);
+        leader.kill();
+        leader.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(leader.open().lastIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void objectsExpireOnlyOnceTheLogStartIsCommitted() throws IOException {
+        tier();
+        leader.log.append(Batches.logStart(60), leader.log.lastTerm(), 0);
+        leader.tasks.runAll();
+        assertThat(leader.log.tiering().expiredObjects()).isEmpty();
+
+        commitAll(leader);
+        assertThat(leader.log.tiering().expiredObjects()).isNotEmpty();
+    }
+
+    @Test
+    void anObjectCanBeUploadedAgainOnlyWhileTheSegmentsHaveAllOfIt() throws IOException {
+        appendUpload();
+        commitAll(leader);
+        RemoteObject first = leader.log.manifest().from(0).get(0);
+        assertThat(leader.log.tiering().holds(first)).isTrue();
+
+        tier();
+        assertThat(leader.log.tiering().holds(first)).isFalse();
+    }
+
+    /** Retention by size would otherwise delete records that are within its limit. */
+    @Test
+    void retentionCountsARecordOnceThatIsInAnObjectAndInASegment() throws IOException {
+        appendUpload();
+        commitAll(leader);
+
+        long next = 0;
+        for (SegmentInfo piece : leader.log.tiering().pieces()) {
+            assertThat(piece.baseOffset()).isEqualTo(next).isLessThanOrEqualTo(piece.nextOffset());
+            next = piece.nextOffset();
+        }
+        assertThat(next).isEqualTo(60);
     }
 }

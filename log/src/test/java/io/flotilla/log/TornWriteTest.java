@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.OpenResult;
-import io.flotilla.log.fs.FileHandle;
-import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.FileDamage;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
@@ -228,6 +226,7 @@ class TornWriteTest extends RecoveryFixture {
         fixture.open();
 
         assertThat(fixture.log.flags().isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isTrue();
         assertThat(fixture.report.cutBytes()).isEqualTo(514);
         fixture.close();
     }
@@ -317,13 +316,6 @@ class TornWriteTest extends RecoveryFixture {
             ByteBuf batch = builder.append(1, "key", "v".repeat(440) + last).build();
             assertThat(batch.readableBytes()).isEqualTo(514);
             return batch;
-        }
-    }
-
-    private void write(Path file, long position, ByteBuffer bytes) throws IOException {
-        try (FileHandle handle = fixture.disk.open(file, FileSystem.Access.WRITE)) {
-            handle.write(new ByteBuffer[] {bytes}, 1, position);
-            handle.sync();
         }
     }
 
@@ -439,5 +431,102 @@ class TornWriteTest extends RecoveryFixture {
         fixture.open();
         assertThat(fixture.log.lastIndex()).isEqualTo(4);
         fixture.close();
+    }
+
+    /** The bit is in the base offset, the length, the CRC or the value. A value of zeros looks like lost sectors. */
+    @ParameterizedTest
+    @CsvSource({
+        "7, 1, false",
+        "7, 1, true",
+        "9, 1, false",
+        "10, 2, true",
+        "18, 1, true",
+        "700, 1, false",
+        "700, 1, true"
+    })
+    void aFlippedBitInTheLastBatchCostsASoleReplicaNoRecord(long position, int mask, boolean zeros) throws IOException {
+        fixture.open();
+        fixture.log.append(zeros ? Batches.zeros(1700) : Batches.records(Compression.NONE, 1700, 1), 1, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.random(1));
+        fixture.disk.flip(segment(0), position, mask);
+
+        assertDamaged(segment(0), "");
+    }
+
+    @Test
+    void garbageInTheLastBatchIsNoTornWrite() throws IOException {
+        fixture.open();
+        append(3);
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.random(1));
+        write(segment(0), 450, ByteBuffer.allocate(8).putLong(0, -1));
+
+        assertDamaged(segment(0), "CRC mismatch");
+    }
+
+    @Test
+    void zerosOverSeveralBatchesAreNoTornWriteAfterAKill() throws IOException {
+        fixture.open();
+        append(5);
+        fixture.kill();
+        write(segment(0), 512, ByteBuffer.allocate((int) size(segment(0)) - 512));
+
+        assertDamaged(segment(0), "CRC mismatch");
+    }
+
+    /** A floor that is too low would let this replica elect a leader that lacks acknowledged entries. */
+    @ParameterizedTest
+    @CsvSource({"7, 1", "10, 4", "15, 2"})
+    void aCorruptHeaderInAnAmbiguousTailLeavesItsVoteFloorUnknown(int inHeader, int mask) throws IOException {
+        fixture.config = LogConfig.DEFAULT;
+        fixture.hasPeers = true;
+        fixture.open();
+        fixture.log.append(Batches.records(Compression.NONE, 2000, 1), 3, 0);
+        long second = fixture.log.sizeInBytes();
+        fixture.log.append(Batches.records(Compression.NONE, 1000, 1), 3, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.random(1));
+        clearSector(segment(0), 1024);
+        fixture.disk.flip(segment(0), second + inHeader, mask);
+
+        assertThat(fixture.open().flags().isIncomplete()).isTrue();
+        assertThat(fixture.log.flags().voteFloor()).isEqualTo(VoteFloor.UNKNOWN);
+    }
+
+    @Test
+    void everyBatchOfAFailedSyncIsWrittenAgainBeforeItCounts() throws IOException {
+        fixture.config = LogConfig.DEFAULT;
+        fixture.open();
+        fixture.disk.setFaults((operation, path) -> {
+            if (operation == Operation.SYNC && path.equals(segment(0))) {
+                throw new IOException("broken");
+            }
+        });
+        append(10);
+        fixture.disk.setFaults(Faults.none());
+        fixture.kill();
+        assertThat(fixture.open().durableIndex()).isEqualTo(10);
+
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+        assertThat(fixture.open().lastIndex()).isEqualTo(10);
+    }
+
+    /** One power loss can do this to all replicas, and then none could readmit the others. */
+    @Test
+    void aLostSectorWithTheLastBatchsHeaderCostsNoVote() throws IOException {
+        fixture.hasPeers = true;
+        fixture.open();
+        fixture.log.append(Batches.records(Compression.NONE, 2000, 1), 1, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.random(1));
+        clearSector(segment(0), 0);
+
+        assertThat(fixture.open().flags().isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isTrue();
     }
 }

@@ -199,4 +199,16 @@ class WriteCachingTest {
         int atLeast = megabytes / (LogWriter.MOST_UNSYNCED_BYTES >> 20) - 1;
         assertThat(syncs[0]).isGreaterThanOrEqualTo(atLeast);
     }
+
+    @Test
+    void aRequestedSyncProtectsWhatWasOnlyWritten() throws IOException {
+        long last = fixture.log.append(Batches.zeros(10), fixture.log.lastTerm(), 0);
+        fixture.tasks.runAll();
+        fixture.log.sync();
+        fixture.tasks.runAll();
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(fixture.open().lastIndex()).isEqualTo(last);
+    }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.log.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.io.IOException;
@@ -35,5 +36,30 @@ class AbortFileTest {
         assertThat(producers).containsExactly(1L, 4L);
         assertThat(AbortFile.describe(disk, continued.path(DIRECTORY), 11).count())
                 .isEqualTo(2);
+    }
+
+    /** A rebuild may find fewer transactions, or later first offsets, than an older snapshot counts on. */
+    @Test
+    void aFileOfAnotherGenerationIsRefused() throws IOException {
+        MemoryFileSystem disk = new MemoryFileSystem();
+        disk.createDirectories(DIRECTORY);
+        AbortFile listed = AbortFile.empty(11, 1).append(disk, DIRECTORY, abortsOf(1));
+        AbortFile.empty(11, 2).append(disk, DIRECTORY, abortsOf(1));
+
+        assertThatThrownBy(() -> listed.read(disk, DIRECTORY, 0, 100, aborted -> {}))
+                .isInstanceOf(CorruptAbortFileException.class);
+    }
+
+    /** Compaction removes their markers next, and a consumer would drop the producer's later transactions. */
+    @Test
+    void forgottenTransactionsOfAFileAreNotListed() throws IOException {
+        MemoryFileSystem disk = new MemoryFileSystem();
+        disk.createDirectories(DIRECTORY);
+        AbortIndex index = new AbortIndex();
+        index.written(AbortFile.empty(11, 1).append(disk, DIRECTORY, abortsOf(1, 2)));
+        index.forgetBelow(21);
+
+        assertThat(index.overlapping(0, 100).read(disk, DIRECTORY, 0, 100))
+                .containsExactly(new AbortedTransaction(2, 20, 21));
     }
 }

@@ -74,4 +74,15 @@ class SnapshotTest {
             assertThatThrownBy(() -> Snapshot.decode(cut)).isInstanceOf(InvalidSnapshotException.class);
         }
     }
+
+    /** A newer release may have added state that this one would drop. */
+    @Test
+    void refusesANewerVersion() {
+        ByteBuffer newer = ByteBuffer.wrap(example()).putShort(8, Short.MAX_VALUE);
+        CRC32C crc = new CRC32C();
+        crc.update(newer.duplicate().position(8));
+        newer.putInt(4, (int) crc.getValue());
+
+        assertThatThrownBy(() -> Snapshot.decode(newer.array())).hasMessageContaining("unknown version");
+    }
 }
