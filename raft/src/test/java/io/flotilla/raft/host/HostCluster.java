@@ -8,6 +8,7 @@ import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.RaftOptions;
 import io.flotilla.raft.core.Role;
+import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.raft.quorum.Configuration;
@@ -287,6 +288,14 @@ final class HostCluster {
         /** The voters that this replica works towards while it leads, or null. */
         NodeSet target;
 
+        /** What it answers when the group asks about its log. */
+        boolean takesEntries = true;
+
+        boolean keepsLog = true;
+        boolean refusesLeader;
+        int ignoredTerm = -1;
+        boolean isStale;
+
         Throwable failure;
         int failures;
 
@@ -330,6 +339,36 @@ final class HostCluster {
             if (next != null) {
                 group.proposeConfiguration(next);
             }
+        }
+
+        @Override
+        public boolean takesEntries(AppendRequest request) {
+            return takesEntries;
+        }
+
+        @Override
+        public boolean keepsLogWhenAddedBack() {
+            return keepsLog;
+        }
+
+        @Override
+        public boolean keepsLogWhenSuperseded(boolean isCommitted) {
+            return keepsLog && !isCommitted;
+        }
+
+        @Override
+        public boolean refusesLeader(int term) {
+            return refusesLeader;
+        }
+
+        @Override
+        public boolean ignoresTerm(int term) {
+            return term == ignoredTerm;
+        }
+
+        @Override
+        public void stale() {
+            isStale = true;
         }
 
         @Override

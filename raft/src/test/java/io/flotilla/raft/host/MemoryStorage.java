@@ -56,6 +56,8 @@ final class MemoryStorage implements GroupStorage {
     long purgedIndex;
     /** What the leader said of its compaction with the last new entries, or null. */
     Purged leadersPurge;
+    /** The log cannot continue after this index. */
+    long staleAfter = -1;
     /** Snapshots are taken for damaged. */
     boolean refuseSnapshots;
     /** Makes snapshots larger. */
@@ -149,6 +151,9 @@ final class MemoryStorage implements GroupStorage {
             for (EntryRef entry : received) {
                 in.skipBytes(1 + 2 * Integer.BYTES);
                 add(entry, ByteBufUtil.getBytes(in.readSlice(in.readInt())));
+            }
+            if (in.isReadable()) {
+                throw new AssertionError(in.readableBytes() + " bytes follow " + received);
             }
             if (awaited) {
                 sync();
@@ -245,7 +250,7 @@ final class MemoryStorage implements GroupStorage {
     @Override
     public boolean continueFrom(long index, Purged leader) {
         leadersPurge = leader;
-        return true;
+        return index != staleAfter;
     }
 
     @Override
