@@ -12,11 +12,13 @@ import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.KeptRecords;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
+import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What compaction must not touch, and what it must not overlook, at the edges of its settings and its memory. */
@@ -192,5 +194,50 @@ class CompactionLimitsTest extends TransactionalLog {
         fixture.disk.flip(SegmentFiles.log(fixture.path(), 0), Long.BYTES - 1, 4);
 
         assertThatThrownBy(() -> compact(EVERYWHERE)).isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void anEmptyKeyIsAKeyAndNoRecordWithoutOneReplacesIt() throws IOException {
+        append("", "kept");
+        append(null, "dropped");
+        appendLater();
+        compact(EVERYWHERE);
+
+        assertThat(readCommitted()).containsExactly("=kept", "filler=x");
+    }
+
+    @Test
+    void neitherAnEmptyValueNorAHeaderWithoutOneMakesATombstone() throws IOException {
+        append("a", "");
+        try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            ByteBuf key = Unpooled.wrappedBuffer(new byte[] {'b'});
+            ByteBuf value = Unpooled.wrappedBuffer(new byte[] {'1'});
+            builder.append(fixture.now, key, value, List.of(new RecordHeader("header", null)));
+            fixture.log.append(builder.build(), term, fixture.now);
+        }
+        for (int i = 0; i < 2; i++) {
+            appendLater();
+            compact(EVERYWHERE);
+        }
+
+        assertThat(readCommitted()).containsExactly("a=", "b=1", "filler=x");
+    }
+
+    /** Its segment keeps its size, and must still be rewritten: without the marker, a copy would wait for it forever. */
+    @Test
+    void aCommittedBatchInASegmentOfItsOwnStaysVisibleAfterItsMarkerHasGone() throws IOException {
+        write(7, "a", "x".repeat(1000));
+        end(7, COMMIT);
+        fixture.now += fixture.config.producerIdExpirationMs();
+        for (int i = 0; i < 3; i++) {
+            appendLater();
+            compact(EVERYWHERE);
+        }
+        assertThat(markers()).isEmpty();
+        LogFixture follower = newFollower();
+        replicateTo(follower);
+
+        assertThat(readCommitted(follower, 1 << 20)).hasSize(2).isEqualTo(readCommitted());
+        follower.close();
     }
 }

@@ -325,6 +325,31 @@ class CompactionSwapTest extends CompactedLog {
                 .isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCompactedSegmentIsAsYoungAsItsRecordsAlsoIfACrashKeptItFromTheSnapshot(boolean crashes) throws IOException {
+        long written = fixture.now;
+        append("a", "1");
+        append("a", "2");
+        roll();
+        try (Compactor compactor = new Compactor(fixture.disk, plan(0, EVERYWHERE))) {
+            swapNext(compactor);
+            fixture.tasks.runBackground();
+            if (crashes) {
+                fixture.kill();
+                fixture.open();
+            }
+            fixture.tasks.runAll();
+        }
+
+        List<SegmentInfo> segments = fixture.log.segments();
+        long expiry = written + RETENTION_MS;
+        assertThat(Retention.logStart(segments, RETENTION_MS, Retention.UNLIMITED, expiry, 2))
+                .isZero();
+        assertThat(Retention.logStart(segments, RETENTION_MS, Retention.UNLIMITED, expiry + 1, 2))
+                .isEqualTo(2);
+    }
+
     @Test
     void aCompactedSegmentDoesNotReplaceAnotherThatHasTakenItsName() throws IOException {
         append("a", "1");
