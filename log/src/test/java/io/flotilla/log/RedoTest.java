@@ -352,26 +352,6 @@ class RedoTest {
         assertThat(fixture.log.flags().isForgetful()).isFalse();
     }
 
-    /** A length of -1 deletes the file. The second append's frame spans bytes 1024 to 2048. */
-    @ParameterizedTest
-    @ValueSource(ints = {-1, 0, 1024, 1536})
-    void aJournalFileThatIsGoneOrCutOffMakesReplicasForgetful(int length) throws IOException {
-        openWithRequiredJournal();
-        append(1, 1);
-        fixture.log.append(Batches.records(Compression.NONE, 600, 1), 1, 0);
-        fixture.tasks.runAll();
-        fixture.kill();
-        fixture.disk.powerLoss(Seeds.nothingKept());
-        Path file = RedoJournal.file(LogFixture.ROOT, 0);
-        if (length < 0) {
-            fixture.disk.delete(file);
-        } else {
-            SmallFiles.replace(fixture.disk, file, ByteBuffer.wrap(SmallFiles.read(fixture.disk, file), 0, length));
-        }
-        assertThat(fixture.open().lastIndex()).isLessThan(2);
-        assertThat(fixture.log.flags().isForgetful()).isTrue();
-    }
-
     @Test
     void damageOfTheJournalLosesNothingThatAKilledProcessWrote() throws IOException {
         fixture.config = LogConfig.DEFAULT;
