@@ -131,4 +131,27 @@ class SharedRoundTest {
         assertThat(logs).allMatch(PartitionLog::hasFailed);
         assertThat(logs).extracting(PartitionLog::durableIndex).containsOnly(1L);
     }
+
+    /** The failure drops the queued truncation, so the late append would overwrite an entry that is still in the file. */
+    @Test
+    void anAppendThatFollowsADroppedTruncationIsNotWritten() throws IOException {
+        fixture.config = LogConfig.DEFAULT;
+        PartitionLog log = fixture.open();
+        log.append(Batches.zeros(LARGE), 1, 0);
+        log.append(Batches.zeros(LARGE), 1, 0);
+        log.sync();
+        log.truncateFrom(1);
+        fixture.disk.setFaults((operation, path) -> {
+            if (operation == Operation.WRITE) {
+                fixture.disk.setFaults(Faults.none());
+                fixture.directory.fail("another log", new IOException("broken"));
+                // Its loop has yet to hear of the failure.
+                log.append(Batches.zeros(LARGE), 2, 0);
+            }
+        });
+        fixture.tasks.runAll();
+
+        assertThat(fixture.closeAndReopen().termAt(1)).isOne();
+        assertThat(fixture.log.lastIndex()).isEqualTo(2);
+    }
 }
