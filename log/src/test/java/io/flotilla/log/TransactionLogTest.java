@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Open and aborted transactions, and the last stable offset, through everything that happens to a log but compaction. */
 class TransactionLogTest extends TransactionalLog {
@@ -93,6 +95,48 @@ class TransactionLogTest extends TransactionalLog {
         replicateTo(follower);
         assertThat(readCommitted(follower, 1)).containsExactly("plain=1");
         follower.close();
+    }
+
+    /** The marker is the first entry that the follower gets. The leader has either yet to commit it, or has decided the transaction. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowersSnapshotKeepsATransactionOpenWhoseAbortComesLater(boolean isDecided) throws IOException {
+        write(7, "a", "deleted");
+        roll();
+        end(7, ABORT);
+        if (isDecided) {
+            commitAll();
+        }
+        fixture.log.retention().advanceLogStart(1);
+
+        LogFixture follower = newFollower();
+        assertThat(follower.log.producers().transactions().firstOffsetOf(7)).isZero();
+        follower.close();
+    }
+
+    @Test
+    void aSnapshotKeepsAnAbortedTransactionWhoseProducerHasExpired() throws IOException {
+        write(7, "a", "aborted");
+        end(7, ABORT);
+        commitAll();
+        fixture.now += 2 * fixture.config.producerIdExpirationMs();
+        fixture.log.tick(fixture.now);
+        append("plain", "2");
+        roll();
+        assertThat(fixture.log.producers().size()).isZero();
+
+        fixture.closeAndReopen();
+        assertThat(readCommitted()).containsExactly("plain=2");
+    }
+
+    /** Recovery does this up to the end of what is compacted, where markers may be gone. */
+    @Test
+    void forgettingCompactedTransactionsSparesOneWithABatchAtTheirEnd() {
+        write(7, "a", "compacted");
+        write(8, "b", "open");
+        commitAll();
+        fixture.log.producers().transactions().forgetOpenBelow(1);
+        assertThat(fixture.log.lastStableOffset()).isOne();
     }
 
     @Test

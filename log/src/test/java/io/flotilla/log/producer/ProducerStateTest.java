@@ -226,6 +226,20 @@ class ProducerStateTest {
         assertThat(restored.check(7, (short) 0, 2, 2)).isInstanceOf(Check.OldDuplicate.class);
     }
 
+    /** Early snapshots end each batch before the count of the records that precede it. */
+    @Test
+    void anOldSnapshotTellsTheRepetitionOfItsOwnBatchesOnly() {
+        ByteBuf stored = Unpooled.buffer().writeByte(0).writeInt(1);
+        stored.writeLong(7).writeLong(now).writeByte(2);
+        for (int sequence = 4; sequence <= 5; sequence++) {
+            stored.writeLong(sequence + 1).writeShort(0).writeInt(sequence).writeInt(sequence);
+            stored.writeLong(sequence).writeLong(now);
+        }
+        ProducerState restored = ProducerState.readFrom(stored, false);
+        assertThat(restored.check(7, (short) 0, 5, 5)).isEqualTo(new Check.Duplicate(5, 5, now));
+        assertThat(restored.check(7, (short) 0, 3, 3)).isEqualTo(new Check.OutOfOrder(6));
+    }
+
     @Test
     void forgetsTheSilentButNeverTheUncommitted() {
         append(7, 0, 0, 1);
