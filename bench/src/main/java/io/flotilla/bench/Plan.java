@@ -22,13 +22,14 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
     private static final Set<Workload> BESIDE_KAFKA = EnumSet.of(
             Workload.STEADY_6K,
             Workload.HIGHEST_RATE,
-            Workload.SERVICES_50,
+            Workload.SYNC_PRODUCER,
+            Workload.FOLLOWER_READS,
+            Workload.KEYED_50,
+            Workload.FAN_OUT_100,
             Workload.PIPELINE_TLS,
             Workload.REPLAY,
-            Workload.REPLAY_TLS,
+            Workload.REPLAY_KEYED,
             Workload.TRANSACTIONS_16,
-            Workload.QUIET_WAIT,
-            Workload.CRASH_START,
             Workload.FAILOVER);
     private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
 
@@ -39,11 +40,8 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
         return new Plan(workloads, false, List.of());
     }
 
-    static Plan standardWith(List<SystemUnderTest> named, List<SystemUnderTest> references, boolean secure) {
+    static Plan standardWith(List<SystemUnderTest> named, List<SystemUnderTest> references) {
         Set<Workload> all = EnumSet.copyOf(BESIDE_KAFKA);
-        if (secure) {
-            all.remove(Workload.QUIET_WAIT);
-        }
         if (named.contains(SystemUnderTest.BARE_DURABLE)) {
             all.addAll(BESIDE_THE_FLOOR);
         }

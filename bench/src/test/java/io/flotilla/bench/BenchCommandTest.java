@@ -97,8 +97,7 @@ class BenchCommandTest {
 
     @Test
     void theStandardPlanRunsReferencesOnlyWhereTheReportNeedsThem() {
-        Plan plan = Plan.standardWith(
-                List.of(SystemUnderTest.BARE_DURABLE), List.of(SystemUnderTest.FLOTILLA_OTHER), false);
+        Plan plan = Plan.standardWith(List.of(SystemUnderTest.BARE_DURABLE), List.of(SystemUnderTest.FLOTILLA_OTHER));
 
         assertThat(workloads(plan, SystemUnderTest.FLOTILLA)).isEqualTo(plan.workloads());
         assertThat(workloads(plan, SystemUnderTest.FLOTILLA_OTHER)).containsExactly(Workload.PARTITIONS_10K);
@@ -108,29 +107,32 @@ class BenchCommandTest {
                 .containsExactly(
                         Workload.STEADY_6K,
                         Workload.HIGHEST_RATE,
-                        Workload.SERVICES_50,
+                        Workload.SYNC_PRODUCER,
+                        Workload.FOLLOWER_READS,
+                        Workload.KEYED_50,
+                        Workload.FAN_OUT_100,
                         Workload.PIPELINE_TLS,
                         Workload.REPLAY,
-                        Workload.REPLAY_TLS,
+                        Workload.REPLAY_KEYED,
                         Workload.TRANSACTIONS_16,
-                        Workload.QUIET_WAIT,
-                        Workload.CRASH_START,
                         Workload.FAILOVER);
     }
 
     @Test
-    void kafkaRunsTheWholeStandardPlanAndTlsWorkloadsShareACluster() {
-        Plan plan = Plan.standardWith(List.of(), List.of(), false);
+    void kafkaRunsTheWholeStandardPlanOnThreeClusters() {
+        Plan plan = Plan.standardWith(List.of(), List.of());
 
         assertThat(workloads(plan, SystemUnderTest.KAFKA)).isEqualTo(plan.workloads());
-        assertThat(plan.byCluster()).hasSize(3).contains(List.of(Workload.PIPELINE_TLS, Workload.REPLAY_TLS));
+        assertThat(plan.byCluster())
+                .hasSize(3)
+                .contains(List.of(Workload.PIPELINE_TLS), List.of(Workload.TRANSACTIONS_16));
     }
 
     @Test
     void onlyTheStandardPlanChangesTheRounds() {
-        Plan standard = Plan.standardWith(List.of(), List.of(), false);
+        Plan standard = Plan.standardWith(List.of(), List.of());
 
-        assertThat(standard.rounds(Workload.SERVICES_50, 3)).isEqualTo(3);
+        assertThat(standard.rounds(Workload.KEYED_50, 3)).isEqualTo(3);
         assertThat(standard.rounds(Workload.PARTITIONS_10K, 3)).isEqualTo(1);
         assertThat(standard.rounds(Workload.FAILOVER, 3)).isEqualTo(10);
         assertThat(Plan.of(standard.workloads()).rounds(Workload.PARTITIONS_10K, 3))

@@ -1,6 +1,7 @@
 package io.flotilla.bench.load;
 
 import io.flotilla.bench.load.clients.ReplayLoad;
+import io.flotilla.bench.load.clients.ServicesLoad;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +20,28 @@ final class Replay extends ResidentMeasurement {
     /** At the default scale 500 MB, which exceed the processor's caches. */
     private static final int RECORDS = 1_000_000;
 
+    private final int partitions;
+    private final int batchBytes;
+
+    private Replay(int partitions, int batchBytes) {
+        this.partitions = partitions;
+        this.batchBytes = batchBytes;
+    }
+
+    static Replay defaultBatches() {
+        return new Replay(6, 16_384);
+    }
+
+    /** What many keyed producers leave behind: a batch for each record. */
+    static Replay smallBatches() {
+        return new Replay(ServicesLoad.Shape.KEYED.partitions(), 0);
+    }
+
     @Override
     public void warmUp(Target target) throws IOException {
-        target.createBalancedTopic(ReplayLoad.TOPIC, ReplayLoad.PARTITIONS);
-        start(target, ReplayLoad.class, target.scaled(RECORDS, 1));
+        String topic = "bench-replay-" + partitions;
+        target.createBalancedTopic(topic, partitions);
+        start(target, ReplayLoad.class, topic, partitions, target.scaled(RECORDS, 1), batchBytes);
         // The load stores its records before it answers.
         run(1);
         new WarmUp("cpu_s_per_gb", WarmUp.Better.LOWER).run(target, () -> read(target));

@@ -1,6 +1,5 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.ResidentLoad;
 import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.load.clients.PacedProducer;
@@ -16,7 +15,7 @@ public final class SteadyRate extends ResidentMeasurement {
             new Metric("p50_ms", "ms"),
             new Metric("p99_ms", "ms"),
             new Metric("cpu_s_per_gb", "s/GB"),
-            new Metric("disk_bytes_per_byte", "per replica"),
+            DISK_WRITES,
             new Metric("rss_mb_per_broker", "MiB"));
 
     private static final String TOPIC = "bench-steady";
@@ -30,13 +29,9 @@ public final class SteadyRate extends ResidentMeasurement {
 
     @Override
     public Map<String, Double> measure(Target target) throws IOException {
-        BenchCluster cluster = target.cluster();
         beginRound(target);
-        long writtenBefore = cluster.writtenBytes();
-        Map<String, Double> figures = runRound(target);
-        double bytes = (double) rate(target) * roundSeconds(target) * SteadyLoad.RECORD_BYTES;
-        figures.put("disk_bytes_per_byte", (cluster.writtenBytes() - writtenBefore) / bytes / cluster.size());
-        figures.put("rss_mb_per_broker", cluster.residentMbPerBroker());
+        Map<String, Double> figures = runRoundCountingWrites(target, rate(target));
+        figures.put("rss_mb_per_broker", target.cluster().residentMbPerBroker());
         return figures;
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,20 +38,25 @@ public final class WarmUp {
         LOWER
     }
 
-    private final String key;
+    private final List<String> keys;
     private final Better better;
     private final List<Map<String, Double>> repetitions = new ArrayList<>();
 
     /** @param key of the figure to watch */
     WarmUp(String key, Better better) {
-        this.key = key;
+        this(List.of(key), better);
+    }
+
+    /** @param keys of figures that must all stop improving */
+    WarmUp(List<String> keys, Better better) {
+        this.keys = keys;
         this.better = better;
     }
 
     /**
      * Saves {@link #SETTLED} and {@link #SECONDS} in the target's step. A smoke run gets one repetition.
      *
-     * @param load 10 to 20 s of it; returns the watched figure and {@link Jvms#COMPILER_SHARE}
+     * @param load 10 to 20 s of it; returns the watched figures and {@link Jvms#COMPILER_SHARE}
      */
     void run(Target target, Jvms.Window<IOException> load) throws IOException {
         Stopwatch stopwatch = new Stopwatch();
@@ -61,9 +67,10 @@ public final class WarmUp {
             target.step()
                     .progress(String.format(
                             Locale.ROOT,
-                            "%s %.1f, compilers take %.0f %% of the brokers' CPU",
-                            key,
-                            figures.get(key),
+                            "%s, compilers take %.0f %% of the brokers' CPU",
+                            keys.stream()
+                                    .map(key -> String.format(Locale.ROOT, "%s %.1f", key, figures.get(key)))
+                                    .collect(Collectors.joining(", ")),
                             figures.get(Jvms.COMPILER_SHARE)));
         } while (!isSettled() && stopwatch.seconds() < limitSeconds);
         target.step().save(Map.of(SETTLED, isSettled() ? 1.0 : 0.0, SECONDS.key(), stopwatch.seconds()));
@@ -78,15 +85,19 @@ public final class WarmUp {
         if (end < 2 * SPAN) {
             return false;
         }
-        double change = median(key, end) / median(key, end - SPAN) - 1;
-        double gain = better == Better.HIGHER ? change : -change;
-        return gain < LEAST_GAIN && median(Jvms.COMPILER_SHARE, end) <= MAX_COMPILER_SHARE_PCT;
+        return keys.stream().allMatch(key -> gain(key, end) < LEAST_GAIN)
+                && median(Jvms.COMPILER_SHARE, end) <= MAX_COMPILER_SHARE_PCT;
     }
 
-    /** The highest median of three repetitions in a row; 0 if there were fewer. */
+    private double gain(String key, int end) {
+        double change = median(key, end) / median(key, end - SPAN) - 1;
+        return better == Better.HIGHER ? change : -change;
+    }
+
+    /** The first figure's highest median of three repetitions in a row; 0 if there were fewer. */
     double highestMedian() {
         return IntStream.rangeClosed(SPAN, repetitions.size())
-                .mapToDouble(end -> median(key, end))
+                .mapToDouble(end -> median(keys.get(0), end))
                 .max()
                 .orElse(0);
     }

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The workloads, in the order in which they run on a cluster. Topics have three replicas, producers have acks=all, and GB are
- * 10^9 bytes of records.
+ * The workloads, in the order in which they run on a cluster. Topics have three replicas, producers have acks=all unless
+ * a workload names another, and GB are 10^9 bytes of records.
  */
 public enum Workload {
     STEADY_6K(
@@ -94,14 +94,43 @@ public enum Workload {
                     + " keyed records/s of 1 KB to 50 consumers in 5 groups, which commit offsets",
             Services.METRICS,
             Services::smallClients),
+    SYNC_PRODUCER(
+            "sync_producer",
+            "one producer without linger waits for each record of 1 KB, with acks=all and with acks=1",
+            SyncProducer.METRICS,
+            SyncProducer::new),
+    FOLLOWER_READS(
+            "follower_reads",
+            "a consumer in each rack reads 500 and then 50 keyed records/s of 1 KB from 12 partitions",
+            Services.FOLLOWER_METRICS,
+            Services::followerReads),
+    KEYED_50(
+            "keyed_50",
+            "50 producers send 500 keyed records/s of 1 KB over 288 partitions to a group of 6",
+            Services.KEYED_METRICS,
+            Services::keyed),
+    FAN_OUT_100(
+            "fan_out_100",
+            "100 groups with fetch.min.bytes=100000 read 1,000 keyed records/s of 1 KB from 6 partitions",
+            Services.PIPELINE_METRICS,
+            Services::fanOut),
     PIPELINE_TLS(
             "pipeline_tls",
             "one producer sends " + Services.PIPELINE_RECORDS_PER_SECOND
                     + " keyed records/s of 1 KB over 96 partitions to 3 groups, with SASL_SSL, also between brokers, and ACLs",
             Services.PIPELINE_METRICS,
             Services::pipeline),
-    REPLAY("replay", "one consumer rereads batches of 16 KB from the page cache", Replay.METRICS, Replay::new),
-    REPLAY_TLS("replay_tls", "replay with SASL_SSL and ACLs", Replay.METRICS, Replay::new),
+    REPLAY(
+            "replay",
+            "one consumer rereads batches of 16 KB from the page cache",
+            Replay.METRICS,
+            Replay::defaultBatches),
+    REPLAY_KEYED(
+            "replay_keyed",
+            "replay of batches of one record from 288 partitions",
+            Replay.METRICS,
+            Replay::smallBatches),
+    REPLAY_TLS("replay_tls", "replay with SASL_SSL and ACLs", Replay.METRICS, Replay::defaultBatches),
     LAGGING_READERS(
             "lagging_readers",
             "records of 1 KB at half of the rate that goes, alone and while 20 consumers read from the start, 40 MB/s in all",
@@ -282,8 +311,20 @@ public enum Workload {
 
     public Cluster cluster() {
         return switch (this) {
-            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, SERVICES_50, REPLAY, SHARE_8, QUIET_WAIT, CRASH_START, FAILOVER ->
-                Cluster.WARM;
+            case STEADY_6K,
+                    CONSUME_1K,
+                    HIGHEST_RATE,
+                    SERVICES_50,
+                    SYNC_PRODUCER,
+                    FOLLOWER_READS,
+                    KEYED_50,
+                    FAN_OUT_100,
+                    REPLAY,
+                    REPLAY_KEYED,
+                    SHARE_8,
+                    QUIET_WAIT,
+                    CRASH_START,
+                    FAILOVER -> Cluster.WARM;
             case TRANSACTIONS_1, TRANSACTIONS_16 -> Cluster.TRANSACTIONAL;
             case VOLUME_16K, VOLUME_2K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
             case PIPELINE_TLS, REPLAY_TLS -> Cluster.ENCRYPTED;
@@ -318,14 +359,14 @@ public enum Workload {
     /** How many GB brokers may keep of it together; most do not keep one. A fast machine sends more in the same time. */
     public double mostGb(double scale) {
         return switch (this) {
-            case STEADY_6K, HIGHEST_RATE, TRANSACTIONS_16, LONG_LINE -> 12 * Math.min(1, 2 * scale);
+            case STEADY_6K, HIGHEST_RATE, SYNC_PRODUCER, TRANSACTIONS_16, LONG_LINE -> 12 * Math.min(1, 2 * scale);
             case LATENCY_FRACTIONS -> 30 * Math.min(1, 2 * scale);
             case PRODUCE_1K -> 18 * scale;
-            case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K, REPLAY, REPLAY_TLS -> 6 * scale;
+            case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K, REPLAY, REPLAY_KEYED, REPLAY_TLS -> 6 * scale;
             case SHARE_8, CRASH_START -> 8 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
             case LATENCY_CURVE -> 15 * Math.min(1, 2 * scale);
-            case VOLUME_2K, PIPELINE_TLS -> 4 * Math.min(1, 2 * scale);
+            case VOLUME_2K, FOLLOWER_READS, KEYED_50, FAN_OUT_100, PIPELINE_TLS -> 4 * Math.min(1, 2 * scale);
             default -> 0;
         };
     }

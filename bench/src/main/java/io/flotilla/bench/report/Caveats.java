@@ -4,6 +4,7 @@ import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Latency;
 import io.flotilla.bench.load.SteadyLoad;
 import io.flotilla.bench.load.WarmUp;
+import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.load.clients.ServicesLoad;
 import java.util.ArrayList;
@@ -13,13 +14,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Marks the figures of a system that had not settled or fell behind, and each p99 of less than a minute in all. */
+/** Marks the figures of a system that had not settled, fell behind or bypassed its followers, and each p99 of less than a minute in all. */
 @NullMarked
 final class Caveats {
     private static final Pattern CPU_OR_LATENCY = Pattern.compile("cpu_|p50|p99|avg_ms");
 
     /** The last record of a measurement is due just before its end, and may be acknowledged before it too. */
     private static final double LEAST_P99_SECONDS = Latency.P99_SECONDS - 0.1;
+
+    /** Followers hold two thirds of what a consumer in each rack reads. */
+    private static final double LEAST_FROM_FOLLOWERS_PCT = 60;
 
     private Caveats() {}
 
@@ -33,6 +37,11 @@ final class Caveats {
         List<String> marks = new ArrayList<>();
         if (sensitive && fellBehind(comparison, system, workload, suffix(key))) {
             marks.add("behind");
+        }
+        if (workload.equals(Workload.FOLLOWER_READS.option())
+                && comparison.figures(system.option(), workload, ServicesLoad.FROM_FOLLOWERS + suffix(key)).stream()
+                        .anyMatch(pct -> pct < LEAST_FROM_FOLLOWERS_PCT)) {
+            marks.add("from leaders");
         }
         if (!settled.get()) {
             marks.add("unsettled");
@@ -54,7 +63,7 @@ final class Caveats {
         List<Double> warmUps = comparison.figures(system.option(), workload, WarmUp.SETTLED);
         if (!warmUps.isEmpty()) {
             // Compilers can pause long enough to end a warm-up, and then go on.
-            List<Double> shares = comparison.figures(system.option(), workload, Jvms.COMPILER_SHARE);
+            List<Double> shares = comparison.figures(system.option(), workload, Jvms.COMPILER_SHARE + suffix(key));
             boolean compiling = !shares.isEmpty() && Spread.of(shares).median() > WarmUp.MAX_COMPILER_SHARE_PCT;
             return Optional.of(!warmUps.contains(0.0) && !compiling);
         }

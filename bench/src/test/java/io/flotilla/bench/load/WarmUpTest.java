@@ -3,6 +3,7 @@ package io.flotilla.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.load.clients.Jvms;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,17 @@ class WarmUpTest {
         WarmUp warmUp = new WarmUp("figure", better);
         for (String figure : figures.split(" ", -1)) {
             warmUp.add(Map.of("figure", Double.valueOf(figure), Jvms.COMPILER_SHARE, compilerSharePct));
+        }
+
+        assertThat(warmUp.isSettled()).isEqualTo(settled);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "10, false"})
+    void variantsWarmUpUntilNoneImproves(double gain, boolean settled) {
+        WarmUp warmUp = new WarmUp(List.of("rate@a", "rate@b"), WarmUp.Better.HIGHER);
+        for (int i = 0; i < 6; i++) {
+            warmUp.add(Map.of("rate@a", 100.0, "rate@b", 100 + i * gain, Jvms.COMPILER_SHARE, 2.0));
         }
 
         assertThat(warmUp.isSettled()).isEqualTo(settled);

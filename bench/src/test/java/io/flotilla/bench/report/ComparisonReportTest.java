@@ -92,12 +92,12 @@ class ComparisonReportTest {
                 run("kafka", "replay", Map.of("cpu_s_per_gb", 1.0, "settled", 1.0)),
                 run("flotilla", "pipeline_tls", Map.of("cpu_cores", 1.0, "settled", 1.0)),
                 run("kafka", "pipeline_tls", Map.of("cpu_cores", 2.0, "settled", 1.0, "timely_share", 0.5)),
-                run("flotilla", "replay_tls", Map.of("cpu_s_per_gb", 3.0, "settled", 1.0)));
+                run("flotilla", "replay_keyed", Map.of("cpu_s_per_gb", 3.0, "settled", 1.0)));
 
         assertThat(readme)
                 .content()
                 .contains("a replay, s/GB | 2 [unsettled] | 1 |", "three groups, cores | 1 | 2 [behind] |")
-                .doesNotContain("a replay over TLS, s/GB");
+                .doesNotContain("a replay of small batches");
     }
 
     @Test
@@ -146,7 +146,7 @@ class ComparisonReportTest {
         write("comparison", steady("kafka", 10, 5.1, 60), steady("flotilla", 3, 1, 30));
 
         assertThat(page).content().contains("| 3 [under a minute] | 10 [unsettled] |", "| 30 | 100 [unsettled] |");
-        assertThat(readme).content().contains("none of the headline figures");
+        assertThat(readme).content().doesNotContain("at 6,000 records/s");
     }
 
     @Test

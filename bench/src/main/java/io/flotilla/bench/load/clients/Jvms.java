@@ -35,6 +35,11 @@ public record Jvms(List<Long> brokers) {
         Map<String, Double> measure() throws E;
     }
 
+    /** One measurement of the variant with this index. */
+    public interface Variant {
+        Map<String, Double> measure(int index) throws Exception;
+    }
+
     /** Reads what {@link #argument} wrote. */
     public static Jvms parse(String argument) {
         return new Jvms(
@@ -90,6 +95,24 @@ public record Jvms(List<Long> brokers) {
                 return figures;
             }
         }
+    }
+
+    /**
+     * Measures the variants of a load one after another.
+     *
+     * @param suffixes one for each variant, which the keys of its figures get
+     * @return also the figures that {@link #settled} adds, for each variant and for all together
+     */
+    public Map<String, Double> inTurn(List<String> suffixes, Variant variant) throws Exception {
+        return settled(1, () -> {
+            Map<String, Double> figures = new LinkedHashMap<>();
+            for (int i = 0; i < suffixes.size(); i++) {
+                int index = i;
+                settled(1, () -> variant.measure(index))
+                        .forEach((key, figure) -> figures.put(key + suffixes.get(index), figure));
+            }
+            return figures;
+        });
     }
 
     private double compilingPctSince(double compilerSecondsBefore, Stopwatch stopwatch) {

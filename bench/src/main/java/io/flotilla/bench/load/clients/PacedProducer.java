@@ -10,11 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** A producer with acks=all that sends records when they are due, whatever has become of those before. Not thread-safe. */
+/** A producer that sends records when they are due, as fast as it goes, or one by one. Not thread-safe. */
 public final class PacedProducer implements AutoCloseable {
     private static final int BATCH_BYTES = 65_536;
 
@@ -91,6 +92,23 @@ public final class PacedProducer implements AutoCloseable {
         flush(failed);
         Arrays.sort(latencies);
         return latencies;
+    }
+
+    /**
+     * Sends each record once the last is acknowledged, for so long.
+     *
+     * @return nanoseconds that each record took, in order of size
+     */
+    public long[] sendOneByOne(int seconds) throws ExecutionException, InterruptedException {
+        LongStream.Builder latencies = LongStream.builder();
+        long begin = System.nanoTime();
+        for (long sent = begin; sent - begin < TimeUnit.SECONDS.toNanos(seconds); ) {
+            producer.send(source.get()).get();
+            long acknowledged = System.nanoTime();
+            latencies.add(acknowledged - sent);
+            sent = acknowledged;
+        }
+        return latencies.build().sorted().toArray();
     }
 
     private void flush(AtomicLong failed) throws ExecutionException {

@@ -17,12 +17,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.NullMarked;
 
-/** A {@link ResidentLoad} that stores records in full batches of the default size. One consumer then reads them again and again. */
+/** A {@link ResidentLoad} that stores records in full batches. One consumer then reads them again and again. */
 @NullMarked
 public final class ReplayLoad {
-    public static final String TOPIC = "bench-replay";
-    public static final int PARTITIONS = 6;
-
     /** The figure with the bytes of the records that the consumer received. */
     public static final String BYTES = "consumed_bytes";
 
@@ -30,17 +27,17 @@ public final class ReplayLoad {
 
     private ReplayLoad() {}
 
-    /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, records to store. */
+    /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, topic, partitions, records to store, {@code batch.size}. */
     public static void main(String[] arguments) throws Exception {
         Jvms jvms = Jvms.parse(arguments[1]);
-        long endOffset = Long.parseLong(arguments[2]) / PARTITIONS;
-        store(arguments[0], endOffset);
+        List<TopicPartition> partitions = IntStream.range(0, Integer.parseInt(arguments[3]))
+                .mapToObj(partition -> new TopicPartition(arguments[2], partition))
+                .toList();
+        long endOffset = Long.parseLong(arguments[4]) / partitions.size();
+        store(arguments[0], partitions, endOffset, arguments[5]);
         // The consumer fetches ahead, and would wait half a second at the end of each pass.
         Properties settings = ClientSettings.of(arguments[0], Map.of("fetch.max.wait.ms", "10"));
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
-                    .mapToObj(partition -> new TopicPartition(TOPIC, partition))
-                    .toList();
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
             if (ends.values().stream().anyMatch(end -> end != endOffset)) {
                 throw new IllegalStateException("sent " + endOffset + " records to each partition, but found " + ends);
@@ -52,14 +49,16 @@ public final class ReplayLoad {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The end offsets show a failed send.
-    private static void store(String bootstrap, long endOffset) {
+    private static void store(String bootstrap, List<TopicPartition> partitions, long endOffset, String batchBytes) {
         byte[] value = new byte[RECORD_BYTES];
         new Random(1).nextBytes(value);
         // Lingering fills every batch, however fast the brokers answer.
-        Properties settings = ClientSettings.of(bootstrap, Map.of("linger.ms", "1000"));
+        Properties settings = ClientSettings.of(bootstrap, Map.of("linger.ms", "1000", "batch.size", batchBytes));
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            for (int i = 0; i < endOffset * PARTITIONS; i++) {
-                producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, value));
+            for (long offset = 0; offset < endOffset; offset++) {
+                for (TopicPartition partition : partitions) {
+                    producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), null, value));
+                }
             }
         }
     }
