@@ -54,3 +54,4 @@ response
     largestUsed  int64       # what that subject uses, also if it has no name here; 0 if each uses as much
   codecFailures  []string    tag 15  # a clause for each codec whose native library does not load
   recoveredAfterRestore int32 tag 20   # the partitions that it had continue from their most complete copies; 0 after a day
+  holdsLevels    bool        tag 21  # feature.auto.upgrade.enable=false

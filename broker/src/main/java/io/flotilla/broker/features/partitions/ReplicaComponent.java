@@ -65,6 +65,7 @@ public final class ReplicaComponent implements Component {
         return listeners
                 .status()
                 .codecFailures(NativeCodecs.knownFailures())
+                .holdsLevels(!parts.config().get(BrokerProperties.FEATURE_AUTO_UPGRADE))
                 .clockProblem(parts.clusterClock().problem().orElse(""))
                 .strayLogs(StrayReport.of(parts.directories().working()));
     }

@@ -105,6 +105,16 @@ final class BrokerChecks {
                 : Stream.empty();
     }
 
+    static Stream<Finding> heldLevels(ClusterState cluster) {
+        List<String> ids = cluster.brokers().stream()
+                .filter(broker -> broker.status().holdsLevels())
+                .map(broker -> Integer.toString(broker.id()))
+                .toList();
+        String message = (ids.size() == 1 ? "Broker %s has" : "Brokers %s have").formatted(String.join(", ", ids))
+                + " feature.auto.upgrade.enable=false";
+        return ids.isEmpty() ? Stream.empty() : Stream.of(new Finding(Kind.FEATURE_UPGRADES_OFF, message));
+    }
+
     static Stream<Finding> pausedGroups(ClusterState cluster) {
         return cluster.brokers().stream()
                 .flatMap(broker -> broker.status().pausedGroups().stream())

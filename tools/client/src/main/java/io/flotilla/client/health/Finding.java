@@ -127,6 +127,10 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                         + " snapshot. Restart the clients that kept"
                         + " running, because new records reuse the lost offsets. The brokers' logs name each partition's offset;"
                         + " see docs/operate/recovery.md."),
+        FEATURE_UPGRADES_OFF(
+                Severity.INFO,
+                "Remove it once you need no rollback. It keeps the features of newer formats off, and a cluster restored with it"
+                        + " at format version 1; see docs/operate/upgrades.md."),
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         DISK_FORECAST(Severity.INFO, "Unless retention begins to delete by then, shorten it or add space."),

@@ -30,6 +30,7 @@ public record Health(List<Finding> findings) {
             DiskChecks::slowDisks,
             BrokerChecks::restored,
             BrokerChecks::pausedCleanup,
+            BrokerChecks::heldLevels,
             BrokerChecks::pausedGroups,
             BrokerChecks::memory,
             BrokerChecks::stoppedReplicas,
