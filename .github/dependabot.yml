@@ -14,9 +14,9 @@ updates:
       # Later versions do not run on JDK 17.
       - dependency-name: "com.google.errorprone:*"
 
-  # Dependabot skips an image that a build argument names. Those tags float, so `docker build --pull` gets their fixes.
+  # The image's bases, in base-images.Dockerfile.
   - package-ecosystem: docker
-    directory: /
+    directory: /.github
     schedule:
       interval: weekly
 
