@@ -4,10 +4,13 @@ import io.flotilla.wire.record.BatchCheck;
 import io.flotilla.wire.record.BatchLimits;
 import io.flotilla.wire.record.BatchValidator;
 import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.Recompression;
+import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.RecordHeader;
+import io.flotilla.wire.record.RecordReader;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -17,7 +20,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The validator judges any bytes without throwing, and a batch that it accepts can be read and recompressed. */
+/** The validator judges any bytes without throwing, and a batch that it accepts can be read, streamed and recompressed. */
 public final class BatchFuzzer {
     private static final int MAX_BYTES = 1 << 20;
     private static final int LENGTH_POSITION = 8;
@@ -49,7 +52,23 @@ public final class BatchFuzzer {
             bytes.setInt(LENGTH_POSITION, input.length - RecordBatch.SIZE_PREFIX_BYTES);
             bytes.setInt(CRC_POSITION, (int) new RecordBatch().wrap(bytes, 0).computeCrc());
             check(bytes);
+            try {
+                // A mirror stores batches whose records no validator has seen.
+                stream(new RecordBatch().wrap(bytes, 0));
+            } catch (InvalidBatchException expected) {
+                return;
+            }
         }
+    }
+
+    private static List<Record> stream(RecordBatch batch) {
+        List<Record> records = new ArrayList<>();
+        try (RecordReader reader = new RecordReader(batch, MAX_BYTES)) {
+            while (reader.next()) {
+                records.add(reader.readRecord(64L * MAX_BYTES));
+            }
+        }
+        return records;
     }
 
     private static void check(ByteBuf bytes) {
@@ -57,7 +76,9 @@ public final class BatchFuzzer {
             return;
         }
         RecordBatch batch = new RecordBatch().wrap(bytes, 0);
-        Fuzz.check(Records.list(batch, MAX_BYTES).size() == batch.recordCount(), "the record count is wrong");
+        List<Record> records = Records.list(batch, MAX_BYTES);
+        Fuzz.check(records.size() == batch.recordCount(), "the record count is wrong");
+        Fuzz.check(stream(batch).equals(records), "the streamed records differ");
         ByteBuf copy = Recompression.recompress(HEAP, batch, Compression.NONE, 0, MAX_BYTES, 4 * MAX_BYTES);
         BatchCheck again = VALIDATOR.validate(copy, BatchLimits.ofSize(4 * MAX_BYTES, MAX_BYTES), 0);
         copy.release();
