@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # What an operator's script might do; ScriptCompatibilityTest runs it. Use only what the last release has.
-# Its arguments go to the commands that delete or skip records.
 
 # step EXPECTATION ARGUMENT...    Prints the command, its output and its exit code.
 step() {
@@ -8,19 +7,14 @@ step() {
   shift
   # A terminal would mix warnings into the JSON.
   if [[ $* == *--json* ]]; then
-    flotilla "$@" "${extra[@]}" 2>>warnings.txt
+    flotilla "$@" 2>>warnings.txt
   else
-    flotilla "$@" "${extra[@]}"
+    flotilla "$@"
   fi
   printf '\n<<< %d\n' $?
 }
-extra=() confirmation=("$@")
 works() { step works "$@"; }
 fails() { step fails "$@"; }
-destroys() {
-  local extra=("${confirmation[@]}")
-  works "$@"
-}
 
 # await PATTERN ARGUMENT...    Repeats a command until it succeeds with matching output, for at most a minute.
 await() {
@@ -70,12 +64,13 @@ works group seek billing --to-start --json
 works group describe billing --json
 works group explain billing --json
 works group list --lag --json
-destroys group seek billing --to-end --json
+works group seek billing --to-end --json
 
 await '' mirror verify old --source "$SOURCE"
 works mirror list --json
 works mirror status old --partitions --json
-works mirror failover old --yes
+fails mirror recopy missing --yes
+works mirror failover old --newest-offsets --yes
 
 await '"caughtUp" ?: ?true' backup status --json
 works backup status --json
@@ -95,7 +90,7 @@ works quota delete --user ann producer_byte_rate
 fails apply cluster.yaml --check --json
 works apply cluster.yaml --yes --json
 
-destroys topic trim orders --partition 0 --before-offset 1 --json
-destroys group delete billing
-destroys schema delete payments-value
-destroys topic delete orders
+works topic trim orders --partition 0 --before-offset 1 --json
+works group delete billing
+works schema delete payments-value
+works topic delete orders

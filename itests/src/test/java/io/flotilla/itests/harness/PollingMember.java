@@ -83,6 +83,11 @@ public final class PollingMember implements AutoCloseable {
         }
     }
 
+    /** Whether it reads some partition from this broker, as a follower. */
+    public boolean readsFromFollower(int broker) {
+        return Clients.readsFromFollower(consumer, broker);
+    }
+
     /** How often it had to give partitions up. */
     public int revocations() {
         return revocations.get();

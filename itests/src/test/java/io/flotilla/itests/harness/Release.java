@@ -31,7 +31,7 @@ public record Release(String classPath) {
     public static final String SEVENTH_COMMIT = "121bc9e1";
 
     /** The release from which the soak and the upgrade tests start. */
-    public static final String LAST_COMMIT = SIXTH_COMMIT;
+    public static final String LAST_COMMIT = SEVENTH_COMMIT;
 
     /** The code under test. */
     public static final Release PRESENT = new Release(System.getProperty("java.class.path"));

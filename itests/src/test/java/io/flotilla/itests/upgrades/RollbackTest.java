@@ -7,6 +7,7 @@ import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.Load;
+import io.flotilla.itests.harness.PollingMember;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.SeaweedFs;
@@ -18,6 +19,7 @@ import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -29,8 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Upgrades a cluster of an earlier release broker by broker, rolls it back, and upgrades it for good. Every mix of releases takes
- * records, transactions, topics and schemas, mirrors another cluster, and continues the backups and an Iceberg table. No replica may
- * abstain, and no broker count as unfit.
+ * records, transactions, topics and schemas, mirrors another cluster, and continues the backups and an Iceberg table. A consumer in
+ * each rack reads from its follower throughout. No replica may abstain, and no broker count as unfit.
  */
 @Tag("full")
 final class RollbackTest {
@@ -66,10 +68,14 @@ final class RollbackTest {
     /** The id that each step's registration returned. Ids skip ahead after a restart. */
     private final Map<String, Integer> schemaIds = new HashMap<>();
 
+    /** By the id of the broker in their rack. */
+    private final Map<Integer, PollingMember> rackReaders = new HashMap<>();
+
     private SeaweedFs store;
 
     @AfterEach
     void close() {
+        rackReaders.values().forEach(PollingMember::close);
         cluster.close();
         source.close();
         if (store != null) {
@@ -78,7 +84,12 @@ final class RollbackTest {
     }
 
     @ParameterizedTest
-    @CsvSource({Release.SIXTH_COMMIT + ", 7", Release.FIFTH_COMMIT + ", 6", Release.FOURTH_COMMIT + ", 5"})
+    @CsvSource({
+        Release.SEVENTH_COMMIT + ", 8",
+        Release.SIXTH_COMMIT + ", 7",
+        Release.FIFTH_COMMIT + ", 6",
+        Release.FOURTH_COMMIT + ", 5"
+    })
     void anUpgradeAndItsRollbackKeepEveryRecordBackupTableAndVote(String commit, int previousFormat) throws Exception {
         store = SeaweedFs.start(TestDirectory.empty("rollback-store"));
         store.createWarehouse();
@@ -98,6 +109,9 @@ final class RollbackTest {
         try (load;
                 transactions) {
             load.start();
+            for (int id : BROKERS) {
+                rackReaders.put(id, PollingMember.of(clients, "rack" + id, PLAIN, rackSettings(id)));
+            }
             step();
             // A voter that starts after the others have founded the cluster needs a readmission.
             List<String> ofFounding = distrust();
@@ -124,6 +138,7 @@ final class RollbackTest {
             assertThat(distrust()).isEqualTo(ofFounding);
         }
         load.assertStored(clients);
+        assertEachRackRead(load);
         assertThat(Clients.values(Mirrored.read(clients, LEDGER, "read_committed")))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(transactions.committed());
@@ -132,6 +147,23 @@ final class RollbackTest {
         assertThatRealFaultsShow();
         cluster.close();
         stored.assertRestorable(store);
+    }
+
+    /** A consumer returns to its follower only when its metadata expires. */
+    private static Map<String, Object> rackSettings(int broker) {
+        return Map.of("client.rack", "rack" + broker, "metadata.max.age.ms", 2_000);
+    }
+
+    private void assertEachRackRead(Load load) {
+        List<String> sent = load.acknowledged().stream()
+                .map(record -> Long.toString(record.number()))
+                .toList();
+        for (PollingMember reader : rackReaders.values()) {
+            Await.until(
+                    "a rack's consumer has read everything", () -> new HashSet<>(reader.values()).containsAll(sent));
+            reader.close();
+            assertThat(reader.failure()).isNull();
+        }
     }
 
     private List<String> distrust() throws IOException {
@@ -190,6 +222,8 @@ final class RollbackTest {
     }
 
     private void assertWhole(int formatVersion) {
+        Await.until("a consumer reads from its follower", () -> BROKERS.stream()
+                .anyMatch(id -> rackReaders.get(id).readsFromFollower(id)));
         for (int id : BROKERS) {
             Await.untilAsserted(() -> assertThat(clients.formatVersion(id)).isEqualTo(formatVersion));
         }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Brokers of the first or the last release and of the present code in one cluster, under load. */
+/** Brokers of an older format version and of the present code in one cluster, under load. */
 @Tag("full")
 final class RollingUpgradeTest {
     /** The broker would write a metadata snapshot after every change, if the levels allowed it. */
@@ -54,7 +54,8 @@ final class RollingUpgradeTest {
     /** An earlier release, and its own words when the cluster refuses it and when it refuses a newer directory. */
     enum Earlier {
         FIRST(Release.FIRST_COMMIT, 1, "It is refused by the cluster", "older releases cannot open this directory"),
-        LAST(Release.LAST_COMMIT, 7, "The cluster refused its registration", "is too old for log directory");
+        PREVIOUS_FORMAT(
+                Release.SIXTH_COMMIT, 7, "The cluster refused its registration", "is too old for log directory");
 
         final String commit;
         final int format;

@@ -73,10 +73,8 @@ final class ScriptCompatibilityTest {
     @ParameterizedTest
     @EnumSource(Streams.class)
     void commandsKeepTheirExitCodesAndJsonFields(Streams streams) throws IOException {
-        // Release 0.6.0 asks even a script at a terminal. No later one may.
-        boolean asks = streams == Streams.TERMINAL && Release.LAST_COMMIT.equals(Release.SIXTH_COMMIT);
-        List<ScriptStep> before = run(last, streams, asks ? "--yes" : "");
-        List<ScriptStep> after = run(present, streams, "");
+        List<ScriptStep> before = run(last, streams);
+        List<ScriptStep> after = run(present, streams);
 
         assertThat(after).isNotEmpty().hasSameSizeAs(before);
         SoftAssertions softly = new SoftAssertions();
@@ -91,7 +89,7 @@ final class ScriptCompatibilityTest {
         softly.assertAll();
     }
 
-    private static List<ScriptStep> run(Path home, Streams streams, String arguments) throws IOException {
+    private static List<ScriptStep> run(Path home, Streams streams) throws IOException {
         Path directory = Files.createDirectory(home.resolve(streams.name()));
         Files.copy(SCRIPT, directory.resolve("script.sh"));
         String registry = "127.0.0.1:" + FreePorts.one();
@@ -104,7 +102,7 @@ final class ScriptCompatibilityTest {
                     .and("FLOTILLA_BOOTSTRAP=" + cluster.bootstrap(), "FLOTILLA_REGISTRY=http://" + registry)
                     .and("SOURCE=" + source.bootstrap())
                     .and(streams.shell)
-                    .and("bash script.sh " + arguments)
+                    .and("bash script.sh")
                     .in(directory)
                     .within(Duration.ofMinutes(10))
                     .run();
