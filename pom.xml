@@ -47,8 +47,8 @@
 
     <netty.version>4.2.22.Final</netty.version>
     <lz4.version>1.15.0</lz4.version>
-    <zstd.version>1.6.0-1</zstd.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <pcollections.version>4.0.2</pcollections.version>
     <re2j.version>1.8</re2j.version>
     <caffeine.version>3.2.4</caffeine.version>
@@ -56,7 +56,7 @@
     <aws.version>2.59.7</aws.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <avro.version>1.12.2</avro.version>
@@ -67,7 +67,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <kafka.version>4.4.0</kafka.version>
-    <mock-oauth2.version>3.0.1</mock-oauth2.version>
+    <mock-oauth2.version>3.0.3</mock-oauth2.version>
     <jmh.version>1.37</jmh.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 

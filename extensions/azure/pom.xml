@@ -11,24 +11,12 @@
   <artifactId>azure</artifactId>
   <name>Flotilla: azure</name>
 
-  <!-- Here and not in the parent, so that only builds with this module download the BOM. -->
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>com.azure</groupId>
-        <artifactId>azure-sdk-bom</artifactId>
-        <version>1.3.8</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>log</artifactId></dependency>
     <dependency>
       <groupId>com.azure</groupId>
       <artifactId>azure-storage-blob</artifactId>
+      <version>12.35.2</version>
       <!-- This transport would use the broker's Netty, and direct memory that the broker has not planned for. -->
       <exclusions>
         <exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion>
@@ -37,6 +25,7 @@
     <dependency>
       <groupId>com.azure</groupId>
       <artifactId>azure-identity</artifactId>
+      <version>1.18.7</version>
       <!-- The last two keep tokens in a desktop's key ring, through native libraries. -->
       <exclusions>
         <exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion>
@@ -44,8 +33,7 @@
         <exclusion><groupId>net.java.dev.jna</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <!-- The BOM names 1.1.5, which some mirrors lack. -->
-    <dependency><groupId>com.azure</groupId><artifactId>azure-core-http-jdk-httpclient</artifactId><version>1.1.4</version></dependency>
+    <dependency><groupId>com.azure</groupId><artifactId>azure-core-http-jdk-httpclient</artifactId><version>1.1.7</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
