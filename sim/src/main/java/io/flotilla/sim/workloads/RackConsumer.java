@@ -100,9 +100,8 @@ public final class RackConsumer implements Workload {
     }
 
     private void checkTrail(Health.Leader healthy) {
-        Replica replica = healthy.replica();
         long now = client.world().now();
-        unread.add(new Servable(reader.readsCommitted() ? replica.lastStableOffset() : replica.highWatermark(), now));
+        unread.add(new Servable(servableOffset(healthy.replica()), now));
         unread.removeIf(servable -> servable.offset() <= reader.position());
         Servable oldest = unread.peek();
         if (oldest != null && now - oldest.nanos() > MAX_TRAIL_MS * SimWorld.MILLIS) {
@@ -115,6 +114,10 @@ public final class RackConsumer implements Workload {
                             route.broker(healthy.broker().id()),
                             reader.trouble()));
         }
+    }
+
+    private long servableOffset(Replica leading) {
+        return reader.readsCommitted() ? leading.lastStableOffset() : leading.highWatermark();
     }
 
     /** A linearizable read does not count: a follower rightly refuses each one that the leader is slow to confirm. */
@@ -142,9 +145,13 @@ public final class RackConsumer implements Workload {
     @Override
     public void conclude() {}
 
-    /** The time limit applies throughout, so nothing is left for the end. */
+    /** A run can end within the time limit, so it must wait for this consumer. */
     @Override
     public @Nullable String unfinished() {
-        return null;
+        Health.Leader now = health.leader(partition);
+        return now == null || reader.position() >= servableOffset(now.replica())
+                ? null
+                : "%s is at offset %d of %s (%s)"
+                        .formatted(client.name(), reader.position(), partition, reader.trouble());
     }
 }
