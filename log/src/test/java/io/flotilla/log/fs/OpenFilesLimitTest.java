@@ -33,6 +33,10 @@ class OpenFilesLimitTest {
                         "ulimit -n " + LIMIT + " && exec \"$@\"",
                         "sh",
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        // The JVM's own threads read a container's limits from files, and so free a descriptor at any
+                        // time.
+                        "-XX:+IgnoreUnrecognizedVMOptions",
+                        "-XX:-UseContainerSupport",
                         "-cp",
                         System.getProperty("java.class.path"),
                         AtTheLimit.class.getName(),
