@@ -231,4 +231,17 @@ class IdempotentProducersTest {
         assertStored(cluster.produce(next, Batches.of(7, 0, 2, "c")), 2);
         assertThat(cluster.records(next)).containsExactly("0:a", "1:b", "2:c");
     }
+
+    /** Its first batch got a retriable error before it reached the replica. */
+    @Test
+    void aBatchThatWasRefusedOnItsWayIsNotOvertaken() {
+        cluster.replica(leader).writes().expectRetry(7, (short) 0, 0, 0);
+        cluster.replica(leader).writes().expectRetry(8, (short) 0, 4, 4);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertSentBack(Batches.of(7, 0, 1, "b"));
+            assertSentBack(Batches.of(8, 0, 5, "y"));
+        }
+        assertStored(cluster.produce(leader, Batches.of(7, 0, 0, "a")), 0);
+        assertStored(cluster.produce(leader, Batches.of(8, 0, 4, "x")), 1);
+    }
 }

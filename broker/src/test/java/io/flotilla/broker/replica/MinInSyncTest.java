@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
@@ -152,5 +153,23 @@ class MinInSyncTest {
         assertThat(await(plain)).isEqualTo(ErrorCode.NONE);
         assertThat(await(send(Batches.of(7, 0, 0, "a")))).isEqualTo(ErrorCode.NONE);
         assertThat(cluster.records(1)).containsExactly("0:a", "1:b");
+    }
+
+    /** A restore leaves one voter, whose disk would hold the only copy of a record. */
+    @Test
+    void aRestoredPartitionRefusesProducersUntilAMajorityVotesAgain() {
+        cluster.cutOff(2);
+        cluster.cutOff(3);
+        Replica survivor = cluster.replica(1);
+        cluster.await(() -> !survivor.isElected());
+        survivor.awaitMajorityOfVoters();
+        assertThat(survivor.group().forceSoleVoter(RecoveryTerms.next(survivor.term(), 0)))
+                .isNull();
+        cluster.await(survivor::isLeading);
+        assertThat(cluster.produce(1, Batches.of("refused")).error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+        cluster.reconnect(2);
+        cluster.await(() -> survivor.quorum().configuration().voters().size() == 2);
+        assertThat(cluster.produce(1, Batches.of("a")).error()).isEqualTo(ErrorCode.NONE);
     }
 }

@@ -6,6 +6,7 @@ import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -232,5 +233,26 @@ class RecoveryTest extends RecoveryFixture {
         cluster.replaceDisk(3);
         cluster.start(3);
         assertAllHave(records.subList(4, records.size()));
+    }
+
+    /** Such an entry could not commit, and it would void the old logs if their disks came back. */
+    @Test
+    void aLeaderKeepsItsMembersWhileMostOfThemHaveLostTheirDisks() {
+        int first = cluster.awaitLeader();
+        cluster.produce(first, Batches.of("a"));
+        Replica survivor = cluster.replica(first);
+        Configuration before = survivor.quorum().configuration();
+        List<Integer> others = List.of(first % 3 + 1, (first + 1) % 3 + 1);
+        cluster.holdMetadata(true);
+        for (int broker : others) {
+            cluster.kill(broker);
+            cluster.replaceDisk(broker);
+        }
+        others.forEach(cluster::start);
+        cluster.await(() -> survivor.group().core().forgetfulPeers().size() == 2);
+
+        cluster.holdMetadata(false);
+        cluster.awaitElections();
+        assertThat(survivor.quorum().configuration()).isEqualTo(before);
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.broker.replica.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.replica.Batches;
@@ -9,7 +10,9 @@ import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.testing.NoLeaks;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -59,5 +62,26 @@ class ProducerLimitTest {
         return log.producers().describe().stream()
                 .map(ProducerState.Description::producerId)
                 .toList();
+    }
+
+    /** A producer that is forgotten before its retry arrives would have its batch stored twice. */
+    @Test
+    void keepsProducersThatJustWroteHoweverFarThePoolIsOverItsLimit() {
+        MemoryPool pool = MemoryPool.standalone(Pool.PRODUCERS, 100, cluster.loop::nanoTime);
+        List<Long> silences = new ArrayList<>();
+        ProducerLimit limit = new ProducerLimit(
+                pool,
+                idleMs -> {
+                    silences.add(idleMs);
+                    return idleMs > 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
+                },
+                new LogThrottle(cluster.loop));
+        pool.add(100);
+        limit.enforce();
+        assertThat(silences).as("within the limit").isEmpty();
+
+        pool.add(1);
+        limit.enforce();
+        assertThat(silences).last().matches(idleMs -> idleMs >= 500 && idleMs <= 1_000);
     }
 }
