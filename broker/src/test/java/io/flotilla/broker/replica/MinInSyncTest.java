@@ -75,6 +75,9 @@ class MinInSyncTest {
         cluster.broker(3).releaseDisk();
         assertThat(await(answer)).isEqualTo(ErrorCode.NONE);
         assertThat(await(retry)).isEqualTo(ErrorCode.NONE);
+        assertThat(List.of(answer.join(), retry.join()))
+                .extracting(ProduceResult::baseOffset)
+                .containsExactly(0L, 0L);
         assertThat(cluster.records(1)).containsExactly("0:a");
     }
 

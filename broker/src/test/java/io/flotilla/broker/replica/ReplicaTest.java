@@ -323,4 +323,16 @@ class ReplicaTest {
         assertThat(cluster.records(leader)).containsExactly("0:a");
         assertThat(cluster.replica(leader).logEndOffset()).isEqualTo(1);
     }
+
+    @Test
+    void aStateMachinesBatchFailsUnlessItIsCommittedInItsTerm() {
+        int first = cluster.awaitLeader();
+        assertThat(cluster.replica(first % 3 + 1).append(Batches.of("on a follower")))
+                .isCompletedExceptionally();
+
+        cluster.cutOff(first);
+        CompletableFuture<Long> lost = cluster.replica(first).append(Batches.of("lost"));
+        cluster.await(lost::isDone);
+        assertThat(lost).isCompletedExceptionally();
+    }
 }

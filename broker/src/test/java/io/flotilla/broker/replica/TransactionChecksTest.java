@@ -163,4 +163,29 @@ class TransactionChecksTest {
         assertThat(leader().transactions().checkBatch(PRODUCER, (short) 0, guard))
                 .isEqualTo(INVALID_PRODUCER_EPOCH);
     }
+
+    /** Its epoch no longer fences it, and the batch would open a transaction that nobody ends. */
+    @Test
+    void inV2ALateBatchIsRefusedThoughItsProducerWasForgotten() {
+        VerificationGuard guard = transactions.guard(PRODUCER, 0, V2);
+        assertThat(abort(1, 0, 2)).isEqualTo(NONE);
+        cluster.loop.advance(2_000);
+        leader().log().retention().forgetProducers(cluster.loop.millis(), 1_000);
+        assertThat(leader().log().producers().size()).isZero();
+
+        assertThat(write(0, 0, guard)).isEqualTo(INVALID_TXN_STATE);
+    }
+
+    @Test
+    void aMarkerCannotBeCheckedWhileABatchOfItsProducerWaits() {
+        int first = cluster.awaitLeader();
+        TransactionMarker marker = new TransactionMarker(PRODUCER, (short) 0, false, 0);
+        cluster.loseMessages(first % 3 + 1, true);
+        leader().group().transferLeadership(first % 3 + 1);
+        CompletableFuture<ProduceResult> waiting = cluster.send(first, Batches.of(PRODUCER, 1, 0, "a"));
+        assertThat(leader().transactions().checkMarker(marker, 1)).isEqualTo(NOT_ENOUGH_REPLICAS);
+
+        cluster.await(waiting::isDone);
+        assertThat(leader().transactions().checkMarker(marker, 1)).isEqualTo(INVALID_PRODUCER_EPOCH);
+    }
 }
