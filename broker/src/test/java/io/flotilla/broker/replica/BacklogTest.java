@@ -174,4 +174,19 @@ class BacklogTest {
         // Writing all that to three disks in memory would not fit the heap.
         IntStream.rangeClosed(1, 3).forEach(cluster::kill);
     }
+
+    @Test
+    void aBatchThatArrivesJustAsThereIsRoomDoesNotOvertakeThoseThatWait() {
+        holdDisks();
+        List<CompletableFuture<ProduceResult>> answers = new ArrayList<>(sendMany(replica, 2 * FULL, KIBIBYTE));
+        CompletableFuture<ProduceResult> last = new CompletableFuture<>();
+        var unused = answers.get(0).thenRun(() -> replica.writes()
+                .produce(Batches.of("last"), Acks.MAJORITY, Replica.NO_DEADLINE, last::complete));
+        answers.add(last);
+
+        cluster.broker(leader).releaseDisk();
+        cluster.letCommit();
+        assertStoredInOrder(answers, 0);
+        assertThat(replica.logEndOffset()).isEqualTo(answers.size());
+    }
 }

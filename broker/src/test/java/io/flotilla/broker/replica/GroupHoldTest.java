@@ -2,6 +2,8 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.config.read.ConfigLayers;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -109,5 +111,34 @@ class GroupHoldTest {
         cluster.loop.advance(100);
         readers.available.complete(null);
         assertThat(startAfter(100)).isZero();
+    }
+
+    /** Under the other leader, a group may have gone back. */
+    @Test
+    void positionsThatWereAskedForInAnEarlierTermDeleteNothing() {
+        fill();
+        readers.positions.putAll(Map.of("a", 6L, "b", 6L));
+        readers.available = new CompletableFuture<>();
+        assertThat(startAfter(5_000)).isZero();
+        cluster.transfer(1, 2);
+        cluster.transfer(2, 1);
+
+        readers.available.complete(null);
+        cluster.loop.advance(1_000);
+        assertThat(cluster.replica(1).logStartOffset()).isZero();
+        assertThat(startAfter(0)).isEqualTo(6);
+    }
+
+    @Test
+    void retentionDeletesNothingWhileCleanupIsPaused() {
+        settings.remove("retention.hold.groups");
+        fill();
+        ConfigLayers paused =
+                new ConfigLayers(new TreeMap<>(), new TreeMap<>(Map.of("log.cleanup.paused", "true")), new TreeMap<>());
+        cluster.replica(1).configure(TopicConfig.of(settings, paused));
+        assertThat(startAfter(5_000)).isZero();
+
+        set("retention.ms", "2");
+        assertThat(startAfter(0)).isPositive();
     }
 }

@@ -1,12 +1,18 @@
 package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.host.GroupStorage;
 import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.testing.NoLeaks;
+import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -82,5 +88,35 @@ class ReplicaStorageTest {
                 failed,
                 () -> {},
                 damage -> {});
+    }
+
+    @Test
+    void entriesThatArriveCorruptOrCutShortAreRefused() {
+        ReplicaStorage storage = storage(2, failure -> {});
+        ByteBuf batch = Batches.of("value");
+        new RecordBatch().wrap(batch, batch.readerIndex()).setPartitionLeaderEpoch(1);
+        try {
+            assertThat(storage.parse(5, batch)).hasSize(1);
+            ByteBuf cut = batch.slice(batch.readerIndex(), batch.readableBytes() - 1);
+            assertThatIllegalArgumentException().isThrownBy(() -> storage.parse(5, cut));
+            batch.setByte(batch.writerIndex() - 2, 'X');
+            assertThatIllegalArgumentException().isThrownBy(() -> storage.parse(5, batch));
+        } finally {
+            batch.release();
+        }
+    }
+
+    @Test
+    void aVoteThatCannotBeSyncedStopsTheGroupAndIsNotReportedDurable() {
+        cluster.broker(2).files.setFaults((operation, path) -> {
+            if (operation == MemoryFileSystem.Operation.SYNC && path.endsWith(HardStateJournal.FILE)) {
+                throw new IOException("sync failed");
+            }
+        });
+        List<String> outcomes = new ArrayList<>();
+        storage(2, failure -> outcomes.add("stopped")).persist(new HardState(9, 3), () -> outcomes.add("durable"));
+
+        cluster.await(() -> !outcomes.isEmpty());
+        assertThat(outcomes).containsExactly("stopped");
     }
 }

@@ -3,6 +3,8 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.balance.LeaderRelief;
+import io.flotilla.broker.coordinator.LedPartition;
+import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.fitness.Problem;
 import io.flotilla.broker.fitness.Reason;
 import io.flotilla.broker.replica.produce.Acks;
@@ -13,6 +15,8 @@ import io.flotilla.raft.host.GroupListener;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -334,5 +338,33 @@ class ReplicaTest {
         CompletableFuture<Long> lost = cluster.replica(first).append(Batches.of("lost"));
         cluster.await(lost::isDone);
         assertThat(lost).isCompletedExceptionally();
+    }
+
+    /** A coordinator would otherwise go on answering from its state. */
+    @Test
+    void aLeaderThatStopsNoLongerLeadsAndItsListenersHearOfIt() {
+        List<String> heard = new ArrayList<>();
+        Replica stopping = cluster.replica(leader);
+        stopping.events.addListeners(List.of(new ReplicaListener() {
+            @Override
+            public void committed(LedPartition replica, long highWatermark) {
+                heard.add("committed " + highWatermark);
+            }
+
+            @Override
+            public void leading(LedPartition replica) {
+                heard.add("leading");
+            }
+
+            @Override
+            public void notLeading() {
+                heard.add("not leading");
+            }
+        }));
+        cluster.produce(leader, Batches.of("a"));
+        cluster.failReplica(leader);
+
+        assertThat(stopping.isLeading()).isFalse();
+        assertThat(heard).containsExactly("committed 1", "not leading");
     }
 }
