@@ -3,9 +3,12 @@ package io.flotilla.broker.coordinator;
 import io.flotilla.broker.ScarceMemory;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.log.producer.OpenTransaction;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -45,6 +48,18 @@ public final class TestPartition implements LedPartition {
     public boolean loading;
     /** Appends fail with this. */
     public RuntimeException refusal;
+
+    /** Reads fail with this. */
+    RuntimeException readFailure;
+
+    /** Reads lack this many bytes at their end. */
+    int missingBytes;
+
+    /** What a quorum says unless this replica is deposed. */
+    CompletableFuture<Boolean> confirmation = CompletableFuture.completedFuture(true);
+
+    /** The verdict on transactional batches and markers. */
+    ErrorCode producerError = ErrorCode.NONE;
 
     public TestPartition(TestLoop loop, ReplicaListener listener) {
         this.loop = loop;
@@ -94,7 +109,32 @@ public final class TestPartition implements LedPartition {
 
     @Override
     public CompletableFuture<Boolean> confirm() {
-        return CompletableFuture.completedFuture(!deposed);
+        return deposed ? CompletableFuture.completedFuture(false) : confirmation;
+    }
+
+    @Override
+    public PartitionTransactions transactions() {
+        return new PartitionTransactions() {
+            @Override
+            public VerificationGuard guard(long producerId, short epoch, boolean v2) {
+                return VerificationGuard.NONE;
+            }
+
+            @Override
+            public ErrorCode checkBatch(long producerId, short epoch, VerificationGuard guard) {
+                return producerError;
+            }
+
+            @Override
+            public ErrorCode checkMarker(TransactionMarker marker, int transactionVersion) {
+                return producerError;
+            }
+
+            @Override
+            public List<OpenTransaction> open() {
+                return List.of();
+            }
+        };
     }
 
     /** Commits everything appended. */
@@ -203,6 +243,9 @@ public final class TestPartition implements LedPartition {
 
     @Override
     public CompletableFuture<ByteBuf> readCommitted(long offset, int maxBytes) {
+        if (readFailure != null) {
+            return CompletableFuture.failedFuture(readFailure);
+        }
         if (holdReads) {
             CompletableFuture<ByteBuf> held = new CompletableFuture<>();
             heldReads.add(held);
@@ -212,7 +255,9 @@ public final class TestPartition implements LedPartition {
         int index = found >= 0 ? found : -found - 2;
         boolean readable = index >= 0 && index < committed && offset < highWatermark();
         return CompletableFuture.completedFuture(
-                readable ? Unpooled.wrappedBuffer(batches.get(index)) : Unpooled.EMPTY_BUFFER);
+                readable
+                        ? Unpooled.wrappedBuffer(batches.get(index), 0, batches.get(index).length - missingBytes)
+                        : Unpooled.EMPTY_BUFFER);
     }
 
     @Override

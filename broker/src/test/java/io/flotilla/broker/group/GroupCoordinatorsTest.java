@@ -106,6 +106,20 @@ class GroupCoordinatorsTest {
     }
 
     @Test
+    void aDeposedCoordinatorAnswersNoKindOfRead() {
+        bed.leadTopic(1);
+        commit("g", bed.metadata.addTopic("t", 1));
+        bed.partitions.get(0).depose();
+
+        assertThat(errorOf(bed.groups.read("g", GroupMachine::list))).isEqualTo(ErrorCode.NOT_COORDINATOR);
+        assertThat(errorOf(bed.groups.read(bed.groups.partitionFor("g"), GroupMachine::list)))
+                .isEqualTo(ErrorCode.NOT_COORDINATOR);
+        CompletableFuture<List<List<ListedGroup>>> lists = bed.groups.readAll(GroupMachine::list);
+        bed.loop.run();
+        assertThat(lists).isCompletedWithValue(List.of());
+    }
+
+    @Test
     void aReplicaOfADeletedTopicIsNotAsked() {
         bed.createTopic(1);
         bed.partitions.get(0).lead();

@@ -114,6 +114,23 @@ class ShareStateMachineTest {
     }
 
     @Test
+    void aWriterFromBeforeAResetStaysFencedWhenItsLeaderReadsAgain() {
+        Snapshot old = read(1);
+        change(offsets().resets(List.of(new ShareOffsetsRequest.Reset(TOPIC, 0, 3))));
+        read(1);
+        assertThat(write(old.next(PROGRESS))).isEqualTo(ErrorCode.FENCED_STATE_EPOCH);
+    }
+
+    @Test
+    void aResetOrDeletionLeavesTheGroupsOtherTopicsAlone() {
+        write(read(1).next(PROGRESS));
+        change(offsets().resets(List.of(new ShareOffsetsRequest.Reset(OTHER_TOPIC, 0, 3))));
+        assertThat(starts()).containsExactly(10L, 3L);
+        change(offsets().deletedTopics(List.of(OTHER_TOPIC)));
+        assertThat(starts()).containsExactly(10L);
+    }
+
+    @Test
     void aPartitionThatIsAddedToATopicOfTheGroupStartsAtZero() {
         write(read(1).next(PROGRESS));
         partitionCount = 3;
@@ -261,6 +278,37 @@ class ShareStateMachineTest {
         assertThat(positions())
                 .extracting(ShareOffsetsResponse.Position::startOffset)
                 .containsExactly(10L, 30L);
+    }
+
+    @Test
+    void aCopyFollowsASeekAtTheSourceButAGuessReplacesNoCopy() {
+        copy(1, TOPIC, 30, false);
+        copy(2, TOPIC, 10, false);
+        assertThat(starts()).containsExactly(10L);
+        change(offsets()
+                .copyRound(3)
+                .copies(List.of(new ShareOffsetsRequest.Copy(TOPIC, 0, 50, true, false, null, null))));
+        assertThat(starts()).containsExactly(10L);
+    }
+
+    /** The other topic's jobs may have been finished without their output being copied. */
+    @Test
+    void aFailoverChoosesTheNewestStateOnlyInItsTopics() {
+        byte[] newest = ShareState.startingAt(30).encode();
+        change(offsets()
+                .copyRound(1)
+                .copies(List.of(
+                        new ShareOffsetsRequest.Copy(TOPIC, 0, 10, false, false, null, newest),
+                        new ShareOffsetsRequest.Copy(OTHER_TOPIC, 0, 10, false, false, null, newest))));
+        assertThat(submit(machine -> machine.chooseNewest(GROUP, 2, Set.of(TOPIC))))
+                .isCompleted();
+        assertThat(starts()).containsExactly(30L, 10L);
+    }
+
+    private List<Long> starts() {
+        return positions().stream()
+                .map(ShareOffsetsResponse.Position::startOffset)
+                .toList();
     }
 
     private void copy(long round, UUID topic, long start, boolean last) {

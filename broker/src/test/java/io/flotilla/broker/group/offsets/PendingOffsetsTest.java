@@ -65,6 +65,29 @@ class PendingOffsetsTest {
         assertThat(committed).isEmpty();
     }
 
+    @Test
+    void overridingOnePartitionLeavesTheGroupsOtherOffsetsPending() {
+        OffsetCommitKey other = new OffsetCommitKey("g", "t", 1);
+        add(1, 10);
+        pending.add(1, other, new CommittedOffset(20, -1, "", 0, -1, TopicPartition.NO_TOPIC_ID));
+        pending.drop(other);
+        pending.drop(other);
+        end(1, true);
+        assertThat(committed).containsExactly(10L);
+    }
+
+    @Test
+    void aMarkerEndsOnlyWhatItsProducerStillHasPending() {
+        add(1, 10);
+        pending.drop(KEY);
+        add(2, 20);
+        end(1, true);
+        end(3, true);
+        assertThat(committed).isEmpty();
+        end(2, true);
+        assertThat(committed).containsExactly(20L);
+    }
+
     private void add(long producerId, long offset) {
         pending.add(producerId, KEY, new CommittedOffset(offset, -1, "", 0, -1, TopicPartition.NO_TOPIC_ID));
     }
