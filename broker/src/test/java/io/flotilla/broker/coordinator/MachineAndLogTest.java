@@ -142,6 +142,7 @@ class MachineAndLogTest {
         loop.run();
 
         assertThat(read()).isCompletedWithValue(List.of("first", "second"));
+        assertThat(answers).allMatch(CompletableFuture::isDone);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.flotilla.broker.group.consumer;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.coordinator.CoordinatorException;
@@ -10,6 +12,8 @@ import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.coordinator.Timers;
+import io.flotilla.broker.coordinator.TransactionalWrite;
+import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.CommitCommand;
@@ -30,6 +34,7 @@ import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest.OwnedTopic;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse.AssignedTopic;
+import io.flotilla.wire.record.TransactionMarker;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -139,6 +144,22 @@ final class ConsumerBed {
     ErrorCode commit(String memberId, int epoch, int number) {
         return ask(machine -> machine.commit(commitCommand(memberId, epoch, number)))
                 .get(0);
+    }
+
+    /** Commits an offset in producer 7's transaction, which stays open. */
+    ErrorCode commitPending(CommitCommand command) {
+        CompletableFuture<List<ErrorCode>> errors = host.submit(
+                GROUP,
+                new TransactionalWrite(7, (short) 0, VerificationGuard.NONE),
+                machine -> machine.commitInTransaction(command));
+        loop.advance(0);
+        return errors.getNow(null).get(0);
+    }
+
+    void commitTransaction() {
+        CompletableFuture<Void> written = host.submit(new TransactionMarker(7, (short) 0, true, 1), 0);
+        loop.advance(0);
+        assertThat(written).isCompleted();
     }
 
     CommitCommand commitCommand(String memberId, int epoch, int number) {

@@ -105,6 +105,16 @@ class ConsumerGroupsTest {
     }
 
     @Test
+    void theLastMemberCannotCommitOnceItIsGone() {
+        bed.settle(a);
+        int epoch = a.epoch;
+        a.leave(-1);
+
+        assertThat(bed.commit("a", epoch, 0)).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(bed.commit("", -1, 0)).as("an operator").isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
     void aCommitCountsFromTheEpochInWhichThePartitionWasAssigned() {
         bed.settle(a, b);
         int before = a.epoch;

@@ -207,6 +207,29 @@ final class PauseTest {
     }
 
     @Test
+    void aPauseExcusesAnOldEpochOnlyForARepeatedOffset() {
+        pauseAtTen(false);
+        CommitCommand inFlight = command(modern.id, modern.epoch, 12);
+        resume(false);
+
+        assertThat(bed.ask(machine -> machine.commit(inFlight)).get(0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertThat(committed()).isEqualTo(10);
+    }
+
+    /** The seek would override the transaction's offsets, and its output would be written again. */
+    @Test
+    void aSeekWaitsForAnOpenTransaction() {
+        bed.settle(modern);
+        assertThat(bed.commitPending(command(modern.id, modern.epoch, 10))).isEqualTo(ErrorCode.NONE);
+        pause(true);
+        bed.settle(modern);
+        assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+
+        bed.commitTransaction();
+        assertThat(seek()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
     void aStaticMemberThatIsAwayDelaysNoSeekAndReturnsToNoPartitions() {
         ConsumerBed.Client first = bed.staticClient("a", "one");
         bed.settle(first);
