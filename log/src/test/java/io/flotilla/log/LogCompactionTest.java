@@ -10,6 +10,7 @@ import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.HashSecret;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.KeptRecords;
 import io.flotilla.wire.record.RecordBatch;
@@ -386,5 +387,20 @@ class LogCompactionTest extends CompactedLog {
         fixture.log.compaction().holdFrom(() -> 3);
         compact(EVERYWHERE);
         assertThat(records()).doesNotContain("a=1").contains("a=2");
+    }
+
+    @Test
+    void anEmptyBatchAmongOthersIsSplitWhereThisLogEnds() {
+        ByteBuf entries = Unpooled.buffer();
+        fixture.log.append(Batches.leaderChange(1, 1), 1, fixture.now);
+        fixture.log.append(Batches.records(Compression.NONE, 10, 1, 2), 1, fixture.now);
+        ByteBuf shared = fixture.entries(1, 3, 1 << 20).bytes();
+        entries.writeBytes(shared);
+        shared.release();
+        append("a", "1");
+        EmptyBatch.write(entries, 2, 6, 1);
+        EmptyBatch.write(entries, 6, 7, 1);
+
+        assertThat(spans(fixture.log.fitting(1, entries))).hasSize(5).endsWith("0..1", "2..2", "3..5", "6..6");
     }
 }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
+import io.flotilla.log.compact.Retention;
 import io.flotilla.log.fs.CountingFiles;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.SegmentInfo;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RecordBatch;
@@ -442,5 +444,54 @@ class PartitionLogTest {
                 .hasMessageContaining("last offset delta");
         assertThat(follower.log.lastIndex()).isZero();
         follower.close();
+    }
+
+    @Test
+    void aLogStartBeforeATruncationStillTakesEffect() throws IOException {
+        LogFixture follower = new LogFixture();
+        follower.open().append(Batches.zeros(10), 1, 0);
+        long index = follower.log.append(Batches.logStart(1), 1, 0);
+        follower.log.append(Batches.zeros(10), 1, 0);
+        follower.log.truncateFrom(index + 1);
+        follower.log.committed(index);
+
+        assertThat(follower.log.logStartOffset()).isEqualTo(1);
+        follower.close();
+    }
+
+    @Test
+    void recordsWithoutTimestampsAgeFromTheirAppend() throws IOException {
+        LogFixture leader = new LogFixture();
+        leader.open().append(Batches.records(Compression.NONE, 10, RecordBatch.NO_TIMESTAMP), 1, 5_000);
+
+        assertThat(Retention.logStart(leader.log.segments(), 1_000, Retention.UNLIMITED, 6_000, 1))
+                .isZero();
+        assertThat(Retention.logStart(leader.log.segments(), 1_000, Retention.UNLIMITED, 6_001, 1))
+                .isEqualTo(1);
+        leader.close();
+    }
+
+    @Test
+    void anEntryInThePlaceOfATruncatedOneIsNotDurableBeforeItsOwnWrite() throws IOException {
+        LogFixture follower = new LogFixture();
+        follower.open().append(Batches.zeros(10), 1, 0);
+        follower.log.append(Batches.zeros(10), 1, 0);
+        follower.tasks.runAll();
+        follower.log.truncateFrom(2);
+        follower.log.append(Batches.leaderChange(2, 2), 2, 0);
+
+        assertThat(follower.log.durableIndex()).isEqualTo(1);
+        follower.close();
+    }
+
+    @Test
+    void aStopWithUncommittedEntriesForgetsNoCommittedBatchOfAProducer() throws IOException {
+        LogFixture leader = new LogFixture();
+        leader.open().committed(leader.log.append(Batches.produced(7, 0, 0, 1, 10), 1, leader.now));
+        leader.log.append(Batches.zeros(10), 1, leader.now);
+
+        assertThat(leader.closeAndReopen().producers().check(7, (short) 0, 0, 0))
+                .isInstanceOf(ProducerState.Check.Duplicate.class);
+        leader.close();
     }
 }

@@ -274,4 +274,26 @@ class RecoveryVerdictTest extends RecoveryFixture {
         fixture.disk.powerLoss(Seeds.nothingKept());
         assertThat(contents().values()).contains(givenUp);
     }
+
+    @Test
+    void anOperatorsCopyOfASegmentIsNoPartOfTheLog() throws IOException {
+        fillAndClose();
+        SmallFiles.replace(fixture.disk, fixture.path().resolve("00000000000000000099.bak"), "copy");
+
+        assertThat(fixture.open().lastIndex()).isEqualTo(18);
+    }
+
+    @Test
+    void aLogThatGoesOnAfterARaftEntryWithoutItsNextSegmentKeepsItsOffsets() throws IOException {
+        fixture.open();
+        append(5);
+        fixture.log.append(Batches.logStart(0), 1, 0);
+        fixture.log.committed(append(8));
+        fixture.close();
+        fixture.disk.delete(segment(5));
+        fixture.acceptsLosses = true;
+
+        assertThat(fixture.open().logEndOffset()).isEqualTo(5);
+        assertThat(fixture.log.lastIndex()).isEqualTo(6);
+    }
 }

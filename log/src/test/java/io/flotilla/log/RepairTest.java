@@ -453,7 +453,7 @@ class RepairTest {
         bad.directory.setRedoBytes(0);
         int term = bad.log.lastTerm();
         for (LogFixture replica : List.of(good, bad)) {
-            replica.log.committed(replica.log.append(Batches.zeros(10), term, 0));
+            replica.log.committed(replica.log.append(Batches.records(Compression.NONE, 10, 1, 2), term, 0));
             replica.tasks.runAll();
             replica.directory.markCommitted();
             replica.tasks.runAll();

@@ -315,4 +315,21 @@ class SnapshotInstallTest {
         assertThat(follower.durable).last().isEqualTo(6L);
         follower.close();
     }
+
+    @Test
+    void aSnapshotThatEndsWithTheEntryThatOpensATermKeepsTheLeadersOffsets() throws IOException {
+        LogFixture source = new LogFixture();
+        source.open().append(Batches.zeros(10), 1, 0);
+        source.log.append(Batches.leaderChange(1, 2), 2, 0);
+        source.log.committed(2);
+        source.log.retention().advanceLogStart(1);
+        LogFixture follower = follower();
+        follower.log.installSnapshot(source.log.snapshotForInstall().bytes());
+
+        assertThat(follower.log.lastIndex()).isEqualTo(2);
+        assertThat(follower.log.lastTerm()).isEqualTo(2);
+        assertThat(follower.log.logEndOffset()).isEqualTo(1);
+        follower.close();
+        source.close();
+    }
 }

@@ -333,6 +333,7 @@ class TieredLogTest {
 
         survivor.log.append(Batches.leaderChange(2, 1_003), 1_003, 0);
         commitAll(survivor);
+        assertThat(survivor.log.logStartOffset()).isEqualTo(firstLocal);
         survivor.closeAndReopen();
         assertThat(survivor.log.logStartOffset()).isEqualTo(firstLocal).isGreaterThan(10);
         assertThat(survivor.log.manifest().objects()).isEmpty();
