@@ -243,7 +243,6 @@ class RecoveryTest extends RecoveryFixture {
         Replica survivor = cluster.replica(first);
         Configuration before = survivor.quorum().configuration();
         List<Integer> others = List.of(first % 3 + 1, (first + 1) % 3 + 1);
-        cluster.holdMetadata(true);
         for (int broker : others) {
             cluster.kill(broker);
             cluster.replaceDisk(broker);
@@ -251,7 +250,6 @@ class RecoveryTest extends RecoveryFixture {
         others.forEach(cluster::start);
         cluster.await(() -> survivor.group().core().forgetfulPeers().size() == 2);
 
-        cluster.holdMetadata(false);
         cluster.awaitElections();
         assertThat(survivor.quorum().configuration()).isEqualTo(before);
     }
