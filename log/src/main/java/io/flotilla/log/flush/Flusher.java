@@ -190,7 +190,7 @@ public final class Flusher {
      * unsynced, so that the log can write the other half meanwhile.
      */
     public int bytesPerSync(int maxUnsyncedBytes) {
-        boolean overlaps = meter.overlapPays() && segmentSyncs.get() == 0;
+        boolean overlaps = concurrency > 1 && meter.overlapPays() && segmentSyncs.get() == 0;
         return rules.bytesPerSync(overlaps ? maxUnsyncedBytes / 2 : maxUnsyncedBytes);
     }
 
