@@ -165,6 +165,7 @@ final class LogReads {
                 range(segment, startOf(segment, offset, place), log.tail().writtenBytes(segment, log.durableIndex()));
         LogReader.Request request = new LogReader.Request(
                 offset,
+                isIn(place, segment),
                 raftEntries.runBefore(wanted.fromIndex(), segment.baseIndex()),
                 wanted.fromIndex(),
                 last,
@@ -228,10 +229,11 @@ final class LogReads {
     }
 
     private static long startOf(Segment segment, long offset, SequentialReads.Place place) {
-        if (place != null && place.segment() == segment.baseOffset()) {
-            return place.position();
-        }
-        return segment.positionBefore(offset);
+        return isIn(place, segment) ? place.position() : segment.positionBefore(offset);
+    }
+
+    private static boolean isIn(SequentialReads.Place place, Segment segment) {
+        return place != null && place.segment() == segment.baseOffset();
     }
 
     /** Whether what was read in the background may be delivered. */

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads beyond what {@link LogModelTest} covers: bounds, index files, damage, and what overtakes a read. */
 class ReadTest {
@@ -308,11 +310,18 @@ class ReadTest {
     }
 
     /** Offset 2 becomes 3, so the batch before the wanted one seems to be it. */
-    @Test
-    void neverServesABatchWhoseCorruptOffsetIsTheWantedOne() throws IOException {
-        commitAndReopen();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void neverServesABatchWhoseCorruptOffsetIsTheWantedOne(boolean indexInFile) throws IOException {
+        if (indexInFile) {
+            commitAndReopen();
+        } else {
+            fixture.log.truncateFrom(6);
+            fixture.log.committed(5);
+            fixture.tasks.runAll();
+        }
         Path segment = SegmentFiles.log(fixture.path(), 0);
-        fixture.disk.flip(segment, 2 * fixture.log.sizeInBytes() / RECORDS + Long.BYTES - 1, 1);
+        fixture.disk.flip(segment, 2 * fixture.log.sizeInBytes() / fixture.log.lastIndex() + Long.BYTES - 1, 1);
 
         ReadResult result = fixture.await(fixture.log.fetch(3, RECORDS, 1, true));
         assertThat(result).isInstanceOf(ReadResult.Damaged.class);
@@ -339,6 +348,25 @@ class ReadTest {
         fixture.log.retention().advanceLogStart(20);
 
         assertThat(fixture.await(found).offset()).isEqualTo(20);
+        fixture.close();
+    }
+
+    /** The second read starts where the first ended. Offset 31 becomes 30, so the batch still seems to hold it. */
+    @Test
+    void neverServesTheNextBatchOfAReaderUnderALowerOffset() throws IOException {
+        fixture.log.roll();
+        fixture.log.append(Batches.zeros(10), 1, 0);
+        long position = fixture.log.state().active().size();
+        fixture.log.committed(fixture.log.append(Batches.records(Compression.NONE, 10, 1, 2), 1, 0));
+        fixture.tasks.runAll();
+        // Two ticks without an append empty the cache.
+        fixture.log.tick(0);
+        fixture.log.tick(0);
+        fixture.fetch(RECORDS, RECORDS + 3, 1).bytes().release();
+        fixture.disk.flip(SegmentFiles.log(fixture.path(), RECORDS), position + Long.BYTES - 1, 1);
+
+        ReadResult result = fixture.await(fixture.log.fetch(RECORDS + 1, RECORDS + 3, 1, true));
+        assertThat(result).isInstanceOf(ReadResult.Damaged.class);
         fixture.close();
     }
 }

@@ -55,6 +55,7 @@ public final class LogReader {
      * What to read.
      *
      * @param offset offset of the first record wanted, or for a Raft entry the offset of the next record
+     * @param startsAtOffset whether the range starts at a batch with that base offset, and not at an index entry before it
      * @param raftEntriesBefore how many Raft entries of the segment stand between the record before that offset and the
      *     first entry wanted
      * @param fromIndex index of the first entry wanted
@@ -65,6 +66,7 @@ public final class LogReader {
      */
     public record Request(
             long offset,
+            boolean startsAtOffset,
             int raftEntriesBefore,
             long fromIndex,
             long lastIndex,
@@ -90,6 +92,7 @@ public final class LogReader {
         Request copying() {
             return new Request(
                     offset,
+                    startsAtOffset,
                     raftEntriesBefore,
                     fromIndex,
                     lastIndex,
@@ -162,7 +165,8 @@ public final class LogReader {
         long cachedEnd = request.fromFile() ? Math.min(range.end(), start + Math.max(0, request.maxBytes())) : start;
         boolean fromDisk = cachedEnd > start && file.prefetch(start, cachedEnd - start);
         BatchHeaders headers = new BatchHeaders(file, start, range.end(), buffer);
-        if (!find(headers, request, start == 0 ? range.baseOffset() : UNKNOWN_OFFSET)) {
+        long knownOffset = request.startsAtOffset() ? request.offset() : UNKNOWN_OFFSET;
+        if (!find(headers, request, start == 0 ? range.baseOffset() : knownOffset)) {
             return FileRead.damaged(range, headers.position(), problem(headers, request));
         }
         BatchHeader batch = headers.header();
@@ -194,7 +198,8 @@ public final class LogReader {
         long expected = firstOffset;
         while (headers.next()) {
             BatchHeader batch = headers.header();
-            if (expected != UNKNOWN_OFFSET && batch.baseOffset() != expected) {
+            // No CRC covers the base offset. An index entry's batch ends before the wanted one, which then confirms it.
+            if (expected == UNKNOWN_OFFSET ? batch.nextOffset() > request.offset() : batch.baseOffset() != expected) {
                 return false;
             }
             expected = batch.nextOffset();

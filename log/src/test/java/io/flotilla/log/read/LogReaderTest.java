@@ -49,6 +49,7 @@ class LogReaderTest {
         LogReader reader = new LogReader(files, patched, allocator, new IndexLookup(patched, 4096));
         LogReader.Request request = new LogReader.Request(
                 0,
+                false,
                 0,
                 1,
                 100,
@@ -92,6 +93,7 @@ class LogReaderTest {
                 FileRange range = new FileRange(directory, i, 0, size, true);
                 LogReader.Request request = new LogReader.Request(
                         i,
+                        false,
                         0,
                         i + 1,
                         i + 1,
