@@ -9,6 +9,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,6 +122,28 @@ class BacklogTest {
         cluster.letCommit();
         cluster.await(appended.get(1)::isDone);
         assertThat(appended).map(CompletableFuture::join).containsExactly(FULL + 0L, FULL + 2L);
+    }
+
+    /** They build on the refused one. */
+    @Test
+    void aStateMachinesRefusedBatchFailsThoseThatWaitBehindIt() {
+        cluster.changeSettings(Map.of("segment.bytes", String.valueOf(16 * KIBIBYTE)));
+        holdDisks();
+        sendMany(replica, FULL, KIBIBYTE);
+        CompletableFuture<Long> tooLarge = append(Batches.of("x".repeat(16 * KIBIBYTE)));
+        CompletableFuture<Long> next = append(Batches.of("next"));
+
+        cluster.letCommit();
+        cluster.await(next::isDone);
+        assertThat(List.of(tooLarge, next)).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(replica.logEndOffset()).isEqualTo(FULL);
+    }
+
+    private CompletableFuture<Long> append(ByteBuf batch) {
+        CompletableFuture<Long> appended =
+                CompletableFuture.completedFuture(batch).thenComposeAsync(replica::append, cluster.loop);
+        cluster.loop.run();
+        return appended;
     }
 
     @Test

@@ -147,6 +147,12 @@ public abstract class TestMetadata {
         assignments.held = held;
     }
 
+    /** Answers the next request for fresh metadata only when the caller completes the result. */
+    CompletableFuture<Void> delayNextRefresh() {
+        assignments.nextRefresh = new CompletableFuture<>();
+        return assignments.nextRefresh;
+    }
+
     /** Who is to vote in the group of the metadata, where brokers follow it ({@link TestBroker#followMetadata}). */
     public void voteOnMetadata(Integer... voters) {
         metadataVoters = List.of(voters);
@@ -173,6 +179,7 @@ public abstract class TestMetadata {
     final class TestAssignments implements Assignments {
         private final MoveSlots slots = new MoveSlots(MOVES);
         private boolean held;
+        private CompletableFuture<Void> nextRefresh;
 
         @Override
         public MoveSlots slots() {
@@ -181,7 +188,9 @@ public abstract class TestMetadata {
 
         @Override
         public CompletableFuture<Void> refreshed() {
-            return answer();
+            CompletableFuture<Void> delayed = nextRefresh;
+            nextRefresh = null;
+            return delayed == null ? answer() : delayed;
         }
 
         @Override

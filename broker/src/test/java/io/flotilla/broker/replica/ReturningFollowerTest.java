@@ -1,0 +1,66 @@
+package io.flotilla.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.raft.message.AppendRequest;
+import io.flotilla.wire.record.EmptyBatch;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Broker 3 returns to its group with an old log. Broker 1 leads first. */
+class ReturningFollowerTest extends RecoveryFixture {
+    /** A restore may continue from a rolled-back copy, but never from one that looks lost. */
+    @Test
+    void aRolledBackReplicaStaysMarkedUntilItsLeaderReadmitsIt() throws IOException {
+        cluster.holdMetadata(true);
+        cluster.transfer(1, 2);
+        cluster.stop(3);
+        for (String flag : List.of("rolled-back", "forgetful")) {
+            SmallFiles.write(cluster.broker(3).files, LOG.resolve(flag), ByteBuffer.allocate(0));
+        }
+        cluster.start(3);
+        cluster.produce(2, Batches.of("a"));
+        cluster.awaitEqualReplicas();
+        assertThat(cluster.replica(3).quorum().isForgetful()).isTrue();
+        assertThat(cluster.replica(3).isRolledBack()).as("after a commit").isTrue();
+
+        cluster.stop(3);
+        cluster.start(3);
+        assertThat(cluster.replica(3).isRolledBack()).as("after a restart").isTrue();
+
+        cluster.holdMetadata(false);
+        cluster.await(() -> !cluster.replica(3).isRolledBack());
+        assertThat(cluster.replica(3).quorum().isForgetful()).isFalse();
+    }
+
+    /** The leader's compaction has merged offsets 1 to 4 into one empty batch, and the follower's log ends after offset 2. */
+    @Test
+    void aFollowerAppendsOnlyThePartOfAnEmptyBatchThatItLacks() {
+        List.of("a", "b", "c").forEach(value -> cluster.produce(1, Batches.of(value)));
+        cluster.awaitEqualReplicas();
+        cluster.loseMessages(3, true);
+        List.of("d", "e").forEach(value -> cluster.produce(1, Batches.of(value)));
+        Replica follower = cluster.replica(3);
+        int term = follower.term();
+        ByteBuf merged = Unpooled.buffer();
+        EmptyBatch.write(merged, 1, 5, term);
+        AppendRequest request = AppendRequest.probe(term, follower.log().indexOf(0), term, 0);
+
+        cluster.loop.execute(
+                () -> follower.shard.host().receive(1, follower.group().id(), request, merged));
+        cluster.loop.run();
+        merged.release();
+
+        assertThat(follower.failure()).isNull();
+        assertThat(follower.logEndOffset()).isEqualTo(5);
+        cluster.loseMessages(3, false);
+        cluster.produce(1, Batches.of("f"));
+        cluster.awaitEqualReplicas();
+        assertThat(records(3)).containsExactly("0:a", "1:b", "2:c", "5:f");
+    }
+}
