@@ -2,26 +2,39 @@ package io.flotilla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.controller.Controllers;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.TransactionalWrite;
+import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.group.classic.GroupState;
 import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.consumer.Caller;
+import io.flotilla.broker.group.consumer.ConsumerGroups;
+import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterTopicRecord;
+import io.flotilla.wire.message.ClusterTopicRemovalRecord;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.Message;
+import io.flotilla.wire.record.TransactionMarker;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePSet;
 
 class CopiedOffsetsTest {
     private static final UUID ID = new UUID(7, 7);
@@ -29,13 +42,18 @@ class CopiedOffsetsTest {
 
     private final GroupBed bed = new GroupBed();
     private final Controllers metadata = Controllers.withBrokers(1);
+    private UUID topicId = ID;
     private long rounds;
 
     @BeforeEach
     void mirrorOrders() {
-        stage(MirrorStage.MIRRORING);
-        write(new ClusterTopicRecord("orders", ID, List.of(new ClusterTopicRecord.Partition(List.of(0)))));
+        createMirror();
         assertThat(copy(5)).isEqualTo(ErrorCode.NONE);
+    }
+
+    private void createMirror() {
+        stage(MirrorStage.MIRRORING);
+        write(new ClusterTopicRecord("orders", topicId, List.of(new ClusterTopicRecord.Partition(List.of(0)))));
     }
 
     @Test
@@ -99,8 +117,63 @@ class CopiedOffsetsTest {
         assertThat(stored().offset()).isEqualTo(20);
     }
 
+    @Test
+    void aFailoverLeavesAGroupWithAMemberOfTheConsumerProtocolAlone() {
+        copyUnsafe(10, 20, 8);
+        ConsumerSettings settings = ConsumerSettings.of(BrokerConfig.of(Map.of("node.id", "1")));
+        bed.types = List.of(context -> new ConsumerGroups(context, settings));
+        bed.failOver();
+        var join = ConsumerGroupHeartbeatRequest.builder()
+                .groupId(GroupBed.GROUP)
+                .memberId("a")
+                .rebalanceTimeoutMs(GroupBed.REBALANCE_MS)
+                .subscribedTopicNames(List.of("orders"))
+                .topicPartitions(List.of())
+                .build();
+        var caller = new Caller(
+                "client", "/127.0.0.1", topic -> true, new RegexWorkers(Runnable::run).client("User:a", "127.0.0.1"));
+        bed.ask(machine -> machine.type(ConsumerGroups.class).heartbeat(join, "a", caller));
+        rewind(20, 0);
+
+        assertThat(copy(30, 9, false)).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+        assertThat(stored().offset()).isEqualTo(20);
+    }
+
+    @Test
+    void aDelayedFailoverDoesNotRewindALaterRound() {
+        copyUnsafe(30, 20, 8);
+        rewind(20, 0);
+
+        assertThat(stored().offset()).isEqualTo(20);
+    }
+
+    @Test
+    void aMirrorDoesNotInheritTheSafeOffsetOfADeletedNamesake() {
+        write(ClusterTopicRemovalRecord.builder().topicId(ID).build());
+        topicId = new UUID(8, 8);
+        createMirror();
+        copyUnsafe(10, 20, 0);
+        rewind(20, 0);
+
+        assertThat(stored().offset()).isZero();
+    }
+
+    @Test
+    void theNewestOffsetAndItsMetadataFollowTheSourceWhileTheSafeOneStays() {
+        copyUnsafe(10, 30, "first", 8);
+        copyUnsafe(11, 20, "first", 8);
+        assertThat(stored().offset()).isEqualTo(20);
+
+        copyUnsafe(12, 20, "second", 8);
+        assertThat(stored().metadata()).isEqualTo("second");
+    }
+
     private void copyUnsafe(long round, long offset, long safe) {
-        var copied = new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "at " + offset, false, safe, "at " + safe);
+        copyUnsafe(round, offset, "at " + offset, safe);
+    }
+
+    private void copyUnsafe(long round, long offset, String text, long safe) {
+        var copied = new CopyGroupOffsetsRequest.Offset(topicId, 0, offset, text, false, safe, "at " + safe);
         var group = CopyGroupOffsetsRequest.Group.builder()
                 .groupId(GroupBed.GROUP)
                 .offsets(List.of(copied))
@@ -109,7 +182,7 @@ class CopiedOffsetsTest {
     }
 
     private void rewind(long round, long logStart) {
-        bed.ask(machine -> machine.failoverRewinds().rewind(GroupBed.GROUP, round, Map.of(ID, List.of(logStart))));
+        bed.ask(machine -> machine.failoverRewinds().rewind(GroupBed.GROUP, round, Map.of(topicId, List.of(logStart))));
     }
 
     @Test
@@ -142,6 +215,48 @@ class CopiedOffsetsTest {
         stage(MirrorStage.PROMOTED);
         bed.loop.advance(2 * GroupBed.CHECK_MS);
         assertThat(stored()).isNull();
+    }
+
+    @Test
+    void aCoordinatorWithoutMetadataExpiresNoCopy() {
+        bed.image = MetadataImage.EMPTY;
+        bed.loop.advance(2 * GroupBed.RETENTION_MS);
+
+        assertThat(stored()).isNotNull();
+    }
+
+    @Test
+    void theOffsetsOfAPromotedTopicStayWhileItsLinkExists() {
+        write(new MirrorLink("old", "source", ".*", null, false, -1, false, TreePSet.empty(), null).toRecord());
+        stage(MirrorStage.PROMOTED);
+        bed.loop.advance(2 * GroupBed.RETENTION_MS);
+
+        assertThat(stored()).isNotNull();
+    }
+
+    @Test
+    void anIdleGroupHasItsRetentionLeftWhenTheMirroringEnds() {
+        bed.loop.advance(GroupBed.RETENTION_MS / 2);
+        copy(5);
+        stage(MirrorStage.PROMOTED);
+        bed.loop.advance(GroupBed.RETENTION_MS - GroupBed.CHECK_MS);
+
+        assertThat(stored()).isNotNull();
+    }
+
+    /** The copy would be later in the log, and so win over the transaction's offset. */
+    @Test
+    void aCopyDoesNotOvertakeAnOffsetThatWaitsForItsTransaction() {
+        var write = new TransactionalWrite(7, (short) 0, VerificationGuard.NONE);
+        var pending = bed.host.submit(GroupBed.GROUP, write, machine -> machine.commitInTransaction(command(20)));
+        bed.loop.run();
+        assertThat(pending).isCompletedWithValue(List.of(ErrorCode.NONE));
+        copy(9);
+        var marker = bed.host.submit(new TransactionMarker(7, (short) 0, true, 1), 0);
+        bed.loop.run();
+
+        assertThat(marker).isCompleted();
+        assertThat(stored().offset()).isEqualTo(20);
     }
 
     @Test
@@ -209,13 +324,17 @@ class CopiedOffsetsTest {
     }
 
     private void commit(long offset) {
-        bed.commit(new CommitCommand(
+        bed.commit(command(offset));
+    }
+
+    private static CommitCommand command(long offset) {
+        return new CommitCommand(
                 GroupBed.GROUP,
                 new MemberIdentity("", null),
                 -1,
                 -1,
                 false,
-                List.of(new CommitCommand.OffsetToCommit(ORDERS, offset, -1, ""))));
+                List.of(new CommitCommand.OffsetToCommit(ORDERS, offset, -1, "")));
     }
 
     private boolean isAhead(long sourceOffset) {
@@ -240,12 +359,13 @@ class CopiedOffsetsTest {
     }
 
     private CommittedOffset stored() {
-        return bed.ask(machine -> machine.fetch(GroupBed.GROUP, List.of(ORDERS), false))
+        return bed.ask(machine ->
+                        machine.fetch(GroupBed.GROUP, List.of(new TopicPartition("orders", topicId, 0)), false))
                 .get(0);
     }
 
     private void stage(MirrorStage stage) {
-        write(new MirrorTopic(ID, "old", "source", ID, 1, stage, 1, List.of(), false, false).toRecord());
+        write(new MirrorTopic(topicId, "old", "source", ID, 1, stage, 1, List.of(), false, false).toRecord());
     }
 
     private void write(Message record) {

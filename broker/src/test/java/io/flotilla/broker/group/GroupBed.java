@@ -48,6 +48,9 @@ public final class GroupBed {
     MachineHost<GroupMachine> host;
     public TestPartition partition;
     MetadataImage image = MetadataImage.EMPTY;
+    /** The other group types of the next coordinator. */
+    List<Function<GroupContext, GroupType>> types = List.of();
+
     private int uuids;
 
     public GroupBed() {
@@ -172,7 +175,7 @@ public final class GroupBed {
                         timers,
                         maxBatchBytes,
                         heap,
-                        new GroupPlugins(() -> image, Futures::done, Runnable::run, List.of())),
+                        new GroupPlugins(() -> image, Futures::done, Runnable::run, types)),
                 loop);
     }
 

@@ -269,6 +269,18 @@ class OffsetsTest {
     }
 
     @Test
+    void aGroupWithAMemberDoesNotExpireThoughItHasNoOffsets() {
+        GroupBed.Client member = bed.client("t");
+        bed.stabilize(member);
+        for (long ms = 0; ms < 2 * GroupBed.CHECK_MS; ms += GroupBed.SESSION_MS / 2) {
+            assertThat(member.heartbeat()).isEqualTo(ErrorCode.NONE);
+            bed.loop.advance(GroupBed.SESSION_MS / 2);
+        }
+
+        assertThat(member.commit("t", 1)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
     void anOldClientMayChooseItsOwnRetention() {
         commitAlone(2 * CHECK_MS, offset("t", 0, 10, ""));
         commitAlone(offset("t", 1, 10, ""));

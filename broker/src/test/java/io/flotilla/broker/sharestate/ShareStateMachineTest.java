@@ -305,6 +305,43 @@ class ShareStateMachineTest {
         assertThat(starts()).containsExactly(30L, 10L);
     }
 
+    @Test
+    void theSafeStateFollowsWhileTheNewestStays() {
+        copyLagging(1, 10, 30);
+        copyLagging(2, 20, 30);
+        assertThat(starts()).containsExactly(20L);
+    }
+
+    /** The state from before the seek would skip the jobs that it has revived. */
+    @Test
+    void theNewestStateFollowsASeekWhileTheSafeOneStays() {
+        copyLagging(1, 10, 30);
+        copyLagging(2, 10, 20);
+        assertThat(submit(machine -> machine.chooseNewest(GROUP, 3, Set.of(TOPIC))))
+                .isCompleted();
+        assertThat(starts()).containsExactly(20L);
+    }
+
+    @Test
+    void aDelayedChoiceOfTheNewestStateLeavesALaterRoundSafe() {
+        copyLagging(3, 10, 30);
+        assertThat(submit(machine -> machine.chooseNewest(GROUP, 2, Set.of(TOPIC))))
+                .isCompleted();
+        assertThat(starts()).containsExactly(10L);
+    }
+
+    private void copyLagging(long round, long safe, long newest) {
+        var copy = new ShareOffsetsRequest.Copy(
+                TOPIC,
+                0,
+                safe,
+                false,
+                false,
+                null,
+                ShareState.startingAt(newest).encode());
+        change(offsets().copyRound(round).copies(List.of(copy)));
+    }
+
     private List<Long> starts() {
         return positions().stream()
                 .map(ShareOffsetsResponse.Position::startOffset)

@@ -3,6 +3,7 @@ package io.flotilla.sim.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.sim.LoggedWarnings;
+import io.flotilla.sim.txn.ScriptedProducer;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
@@ -105,6 +106,19 @@ class MirrorFromKafkaTest extends MirrorScenario {
         assertThat(produce(leader(STANDBY), idempotent(7, 0, "local")).baseOffset())
                 .isEqualTo(5);
         assertThat(readCommitted(leader(STANDBY))).containsExactly("0=mirrored", "1=committed", "5=local");
+    }
+
+    /** A mirror drops markers. If one overtook the verification during a promotion, the batch would outlive its transaction. */
+    @Test
+    void aMirrorDoesNotJoinALocalTransaction() {
+        source.append(plain("a"));
+        mirrorUpTo(1);
+        cluster.createTopic("__transaction_state", 1);
+        ScriptedProducer producer = new ScriptedProducer(cluster);
+        cluster.runUntil(() -> producer.init() == ErrorCode.NONE);
+
+        assertThat(cluster.await(producer.produce(leader(STANDBY), 12, 0))).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(producer.describe().topics()).isEmpty();
     }
 
     @Test

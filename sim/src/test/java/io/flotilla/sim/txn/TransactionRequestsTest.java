@@ -99,6 +99,53 @@ class TransactionRequestsTest {
         assertThat(aborted(3)).containsExactly(4L);
     }
 
+    /** The partition knows no sequence of this producer, so it would take the second batch without the first. */
+    @Test
+    void aBatchDoesNotPassAnEarlierOneThatIsRefused() {
+        start(3, 3);
+        cluster.network.block(SimBroker.host(COORDINATOR), SimBroker.host(3));
+        CompletableFuture<ErrorCode> first = producer.produce(3, 11, 0);
+        cluster.run(100);
+        assertThat(producer.addPartitions(3, TOPIC)).containsExactly(NONE);
+        CompletableFuture<ErrorCode> second = producer.produce(3, 11, 1);
+        cluster.run(100);
+        cluster.network.unblockAll();
+
+        assertThat(List.of(cluster.await(first), cluster.await(second))).containsOnly(TRANSACTION_ABORTABLE);
+        assertThat(replica(3, TOPIC).logEndOffset()).isZero();
+    }
+
+    @Test
+    void theRefusalOfAFencedProducerSparesItsSuccessorsBatch() {
+        start(3, 3);
+        assertThat(producer.init()).isEqualTo(NONE);
+        cluster.network.block(SimBroker.host(COORDINATOR), SimBroker.host(3));
+        producer.epoch--;
+        CompletableFuture<ErrorCode> fenced = producer.produce(3, 12, 0);
+        producer.epoch++;
+        CompletableFuture<ErrorCode> current = producer.produce(3, 12, 0);
+        cluster.run(100);
+        cluster.network.unblockAll();
+
+        assertThat(cluster.await(fenced)).isEqualTo(INVALID_PRODUCER_EPOCH);
+        assertThat(cluster.await(current)).isEqualTo(NONE);
+    }
+
+    @Test
+    void aLeaderVerifiesBatchesAlsoBeforeItsFirstCommit() {
+        start(3, 3, 2);
+        var handOver = new TransferLeaderRequest(replica(3, TOPIC).id().topicId(), 0, 2, false, "test");
+        CompletableFuture<?> unused = BrokerApis.askItself(cluster.broker(3).broker(), 3, handOver);
+        cluster.runUntil(replica(2, TOPIC)::isElected);
+        cluster.network.block(SimBroker.host(3), SimBroker.host(2));
+        CompletableFuture<ErrorCode> notAdded = producer.produce(2, 11, 0);
+        cluster.run(100);
+        assertThat(replica(2, TOPIC).checkLeading()).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
+        cluster.network.unblockAll();
+
+        assertThat(cluster.await(notAdded)).isEqualTo(TRANSACTION_ABORTABLE);
+    }
+
     /** As after a restore in which the partition's snapshot is newer than the coordinator's. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

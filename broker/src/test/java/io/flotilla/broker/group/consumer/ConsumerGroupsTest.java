@@ -299,6 +299,17 @@ class ConsumerGroupsTest {
         assertThat(brief.list()).isEmpty();
     }
 
+    @Test
+    void aGroupWithAMemberDoesNotExpireThoughItHasNoOffsets() {
+        ConsumerBed brief =
+                new ConsumerBed("offsets.retention.minutes", "1", "offsets.retention.check.interval.ms", "1000");
+        Client client = brief.client("a");
+        client.beat();
+        brief.loop.advance(30_000);
+
+        assertThat(brief.commit("a", client.epoch, 0)).isEqualTo(ErrorCode.NONE);
+    }
+
     private ErrorCode commitInTransaction(String memberId, int epoch, int partition) {
         return bed.ask(machine -> machine.commitInTransaction(bed.commitCommand(memberId, epoch, partition)))
                 .get(0);

@@ -70,6 +70,17 @@ class ShareGroupReplayTest {
         assertThat(sizesSeen).contains(1, 2);
     }
 
+    /** Its progress is with the share coordinator, so it never has offsets here. */
+    @Test
+    void aGroupWithoutMembersNeverExpires() {
+        log.lead();
+        assertThat(heartbeat("g", 0)).isCompleted();
+        assertThat(heartbeat("g", -1)).isCompleted();
+        loop.advance(600_000);
+
+        assertThat(submit(machine -> Outcome.read(describe(machine))).join()).hasSize(1);
+    }
+
     @Test
     @Tag("full")
     void aCoordinatorAtItsLimitTakesANewGroupOnlyOnceAnotherIsDeleted() {
