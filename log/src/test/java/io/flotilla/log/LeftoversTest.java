@@ -11,9 +11,40 @@ import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What a closed log leaves behind must not affect the records that take its place. */
+/** What a truncated segment or a closed log leaves behind must not affect the records that take its place. */
 class LeftoversTest {
     private final LogFixture fixture = new LogFixture();
+
+    @Test
+    void aTruncatedSegmentThatRegainsItsLengthDoesNotUseItsOldIndex() throws IOException {
+        fixture.config = LogFixture.SMALL.toBuilder().segmentBytes(1 << 20).build();
+        fixture.open();
+        append(1, 0);
+        fixture.log.roll();
+        fixture.log.committed(1);
+        append(1, 1, 2, 3, 4, 5, 6);
+        fixture.log.roll();
+        append(1, 7);
+        fixture.log.truncateFrom(4);
+        // The last entry of the old time index fits these too, so a search would trust it and skip the first.
+        append(1, 103, 4, 5, 6);
+        fixture.log.committed(7);
+        // Deleting a segment writes a snapshot, so recovery loads the index instead of replaying the records.
+        fixture.log.retention().advanceLogStart(1);
+        fixture.disk.setFaults((operation, path) -> {
+            if (path.equals(SegmentFiles.index(fixture.path(), 1))) {
+                throw new IOException("killed before the index files follow the snapshot");
+            }
+        });
+        fixture.tasks.runAll();
+        fixture.kill();
+        fixture.disk.setFaults((operation, path) -> {});
+
+        fixture.open();
+
+        assertThat(fixture.report.scannedBytes()).isZero();
+        assertThat(fixture.await(fixture.log.findByTimestamp(100, 7)).offset()).isEqualTo(3);
+    }
 
     @Test
     void theJournaledEntriesOfAnIdleLogThatWasSetAsideDoNotOverwriteItsSuccessor() throws IOException {
