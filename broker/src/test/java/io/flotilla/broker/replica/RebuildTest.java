@@ -159,6 +159,42 @@ class RebuildTest {
         awaitCopiedAnew(damaged);
     }
 
+    @Test
+    void withWriteCachingWaitsForAReplicaThatLags() throws IOException {
+        cacheWrites();
+        fillAsIfCompacted(1);
+        cluster.loseMessages(3, true);
+        cluster.produce(1, Batches.of("only on brokers 1 and 2"));
+        cluster.loop.advance(200);
+
+        damage(2);
+        cluster.loop.advance(5_000);
+        assertThat(isCopiedAnew(2)).isFalse();
+
+        cluster.loseMessages(3, false);
+        awaitCopiedAnew(2);
+    }
+
+    @Test
+    void withWriteCachingWaitsForAReplicaThatHasNoVote() throws IOException {
+        cacheWrites();
+        fillAsIfCompacted(1);
+        cluster.holdMetadata(true);
+        cluster.transfer(1, 2);
+        cluster.stop(1);
+        cluster.replaceDisk(1);
+        cluster.start(1);
+        cluster.awaitEqualReplicas();
+        assertThat(isForgetful(1)).isTrue();
+
+        damage(3);
+        cluster.loop.advance(5_000);
+        assertThat(isCopiedAnew(3)).isFalse();
+
+        cluster.holdMetadata(false);
+        awaitCopiedAnew(3);
+    }
+
     /** It has synced entries that the others hold only in the page cache. */
     @Test
     void aLogThatCannotBeOpenedIsReplicatedAgainWithWriteCaching() throws IOException {
