@@ -1,6 +1,7 @@
 package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.log.dir.OpenResult;
@@ -12,6 +13,7 @@ import io.flotilla.log.inspect.Dump;
 import io.flotilla.log.inspect.Fact;
 import io.flotilla.log.inspect.Problem;
 import io.flotilla.log.inspect.Verifier;
+import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.SegmentInfo;
@@ -100,6 +102,27 @@ class TieredLogTest {
 
     private static List<EpochEnd> epochEnds(PartitionLog log) {
         return IntStream.rangeClosed(0, 4).mapToObj(log::endOffsetForEpoch).toList();
+    }
+
+    /** The search for offset 63 starts at the batch before it, whose offset 62 becomes 63. */
+    @Test
+    void anUploadNeverTakesABatchWhoseCorruptOffsetIsTheWantedOne() throws IOException {
+        leader.config = LogFixture.SMALL.toBuilder().segmentBytes(1 << 20).build();
+        leader.closeAndReopen();
+        long position = 0;
+        for (int offset = 60; offset <= 62; offset++) {
+            position = leader.log.state().active().size();
+            leader.log.append(Batches.zeros(100), 3, 0);
+        }
+        commitAll(leader);
+        tier();
+        leader.log.append(Batches.zeros(100), 3, 0);
+        commitAll(leader);
+        leader.disk.flip(SegmentFiles.log(leader.path(), 60), position + Long.BYTES - 1, 1);
+
+        assertThatThrownBy(() ->
+                        leader.log.tiering().nextUpload(ORIGIN, 3, 7, 100, 0).prepare())
+                .isInstanceOf(DamagedLogException.class);
     }
 
     @Test

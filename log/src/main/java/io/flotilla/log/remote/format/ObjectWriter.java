@@ -134,7 +134,12 @@ public final class ObjectWriter {
         while (headers.next()) {
             RecordBatch batch = headers.batch();
             if (batch.nextOffset() > plan.fromOffset()) {
-                nextOffset = Math.min(expected < 0 ? batch.baseOffset() : expected, plan.fromOffset());
+                if (expected < 0) {
+                    // No CRC covers the base offset, and an index entry's batch ends before the wanted one.
+                    String problem = "base offset " + batch.baseOffset() + " contradicts the index";
+                    throw new DamagedLogException(new Damage(range.file(), headers.position(), problem));
+                }
+                nextOffset = Math.min(expected, plan.fromOffset());
                 blockBaseOffset = nextOffset;
                 return headers.position();
             }
