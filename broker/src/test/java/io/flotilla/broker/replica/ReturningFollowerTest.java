@@ -3,6 +3,7 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.wire.record.EmptyBatch;
 import io.netty.buffer.ByteBuf;
@@ -19,10 +20,7 @@ class ReturningFollowerTest extends RecoveryFixture {
     void aRolledBackReplicaStaysMarkedUntilItsLeaderReadmitsIt() throws IOException {
         cluster.holdMetadata(true);
         cluster.transfer(1, 2);
-        cluster.stop(3);
-        for (String flag : List.of("rolled-back", "forgetful")) {
-            SmallFiles.write(cluster.broker(3).files, LOG.resolve(flag), ByteBuffer.allocate(0));
-        }
+        stopAndMarkRolledBack();
         cluster.start(3);
         cluster.produce(2, Batches.of("a"));
         cluster.awaitEqualReplicas();
@@ -36,6 +34,31 @@ class ReturningFollowerTest extends RecoveryFixture {
         cluster.holdMetadata(false);
         cluster.await(() -> !cluster.replica(3).isRolledBack());
         assertThat(cluster.replica(3).quorum().isForgetful()).isFalse();
+    }
+
+    /** It may be an original volume that returns to undo a restore. */
+    @Test
+    void aRolledBackLogWithRecordsThatItsLeaderLacksWaitsForAnOperator() throws IOException {
+        cluster.loseMessages(2, true);
+        cluster.produce(1, Batches.of("original"));
+        stopAndMarkRolledBack();
+        cluster.kill(1);
+        cluster.loseMessages(2, false);
+        cluster.awaitElections();
+        cluster.loop.execute(() -> cluster.replica(2).group().forceSoleVoter(RecoveryTerms.next(1, 0)));
+        cluster.produce(cluster.awaitLeader(), Batches.of("restored"));
+
+        cluster.reassign(2, 3);
+        cluster.start(3);
+        Replica original = cluster.replica(3);
+        cluster.awaitElections();
+        assertThat(cluster.replica(3)).isSameAs(original);
+        assertThat(original.isDiverged()).isTrue();
+
+        cluster.loop.execute(original::yieldToLeaders);
+        cluster.await(() -> !cluster.assignment().isPending());
+        cluster.awaitEqualReplicas();
+        assertThat(records(3)).containsExactly("0:restored");
     }
 
     /** The leader's compaction has merged offsets 1 to 4 into one empty batch, and the follower's log ends after offset 2. */
@@ -62,5 +85,12 @@ class ReturningFollowerTest extends RecoveryFixture {
         cluster.produce(1, Batches.of("f"));
         cluster.awaitEqualReplicas();
         assertThat(records(3)).containsExactly("0:a", "1:b", "2:c", "5:f");
+    }
+
+    private void stopAndMarkRolledBack() throws IOException {
+        cluster.stop(3);
+        for (String flag : List.of("rolled-back", "forgetful")) {
+            SmallFiles.write(cluster.broker(3).files, LOG.resolve(flag), ByteBuffer.allocate(0));
+        }
     }
 }
