@@ -177,6 +177,12 @@ class RecoveryVerdictTest extends RecoveryFixture {
         LogDirectory directory = LogDirectory.open(fixture.disk, LogFixture.ROOT, ifNew, fixture.tasks.background);
         assertThat(directory.identity().directoryId()).isEqualTo(ifNew.directoryId());
         directory.abandon();
+
+        fixture.disk.powerLoss(Seeds.nothingKept());
+        LogDirectory again =
+                LogDirectory.open(fixture.disk, LogFixture.ROOT, LogFixture.IDENTITY, fixture.tasks.background);
+        assertThat(again.identity().directoryId()).as("after a power loss").isEqualTo(ifNew.directoryId());
+        again.abandon();
     }
 
     @Test

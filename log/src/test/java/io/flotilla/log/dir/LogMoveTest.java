@@ -1,12 +1,14 @@
 package io.flotilla.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.log.Batches;
 import io.flotilla.log.LogFixture;
 import io.flotilla.log.Seeds;
 import io.flotilla.log.SettledParts;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.segment.LogFiles;
@@ -129,5 +131,23 @@ class LogMoveTest {
         move.begin();
 
         assertThat(LogMove.movedFrom(fixture.directory, LogFixture.ID)).isNull();
+    }
+
+    /** Either copy may have the log's name after a restart, so the directory that failed must take no more writes. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailedRenameFencesOnlyItsDirectory(boolean inTarget) {
+        LogDirectory failing = inTarget ? to : fixture.directory;
+        LogDirectory other = inTarget ? fixture.directory : to;
+        fixture.await(fixture.log.close());
+        fixture.disk.setFaults((operation, path) -> {
+            if (operation == Operation.RENAME && failing.path().equals(path.getParent())) {
+                throw new IOException("broken");
+            }
+        });
+        assertThatThrownBy(this::finish).hasMessage("broken");
+
+        assertThat(failing.failure()).isNotNull();
+        assertThat(other.failure()).isNull();
     }
 }
