@@ -3,6 +3,7 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
@@ -350,5 +351,67 @@ class AbortFilesTest extends TransactionalLog {
         assertThatThrownBy(() -> aborted(0, 1)).isInstanceOf(CorruptAbortFileException.class);
         fixture.tasks.runAll();
         assertThat(readCommitted()).isEmpty();
+    }
+
+    /** Loses the file of producer 7's abort, and returns its rebuild, which has not run yet. */
+    private List<Runnable> startRebuild() throws IOException {
+        fixture.disk.delete(file(6));
+        assertThatThrownBy(() -> aborted(5, 7)).isInstanceOf(CorruptAbortFileException.class);
+        fixture.tasks.runLoop();
+        return fixture.tasks.takeBackground();
+    }
+
+    private void finish(List<Runnable> rebuild) {
+        rebuild.forEach(Runnable::run);
+        fixture.tasks.runAll();
+    }
+
+    @Test
+    void aRebuildThatRetentionOvertakesIsRepeatedAndReportsNoDamage() throws IOException {
+        writeSpanningAbort();
+        List<Runnable> rebuild = startRebuild();
+        fixture.log.retention().advanceLogStart(5);
+        commitAll();
+        finish(rebuild);
+
+        assertThat(readCommitted()).isEmpty();
+    }
+
+    @Test
+    void aRebuildThatASwapOvertakesIsRepeatedAndReportsNoDamage() throws IOException {
+        allowAbortFiles();
+        write(7, "a", "aborted");
+        for (int i = 1; i < 5; i++) {
+            append("b", String.valueOf(i));
+        }
+        roll();
+        write(7, "c", "aborted");
+        end(7, ABORT);
+        commitAll();
+        try (Compactor compactor = new Compactor(fixture.disk, plan(0, EVERYWHERE))) {
+            var compacted = (Compactor.Progress.Compacted) compactor.step(1 << 20);
+            roll();
+            List<Runnable> rebuild = startRebuild();
+            assertThat(fixture.await(fixture.log.compaction().swap(compacted.segment())))
+                    .isTrue();
+            finish(rebuild);
+        }
+
+        assertThat(readCommitted()).containsExactly("b=4");
+    }
+
+    @Test
+    void aRebuildDoesNotAffectTheLogThatASnapshotInstalls() throws IOException {
+        writeSpanningAbort();
+        startRebuild().forEach(Runnable::run);
+        fixture.log.installSnapshot(new LogFixture().open().snapshotForInstall().bytes());
+        write(7, "a", "committed");
+        end(7, COMMIT);
+        write(8, "b", "aborted");
+        end(8, ABORT);
+        commitAll();
+
+        assertThat(aborted(0, 4)).containsExactly(new AbortedTransaction(8, 2, 3));
+        assertThat(readCommitted()).containsExactly("a=committed");
     }
 }

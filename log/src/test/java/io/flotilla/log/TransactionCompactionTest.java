@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What compaction does with transactions and their markers. */
 class TransactionCompactionTest extends TransactionalLog {
@@ -150,5 +152,46 @@ class TransactionCompactionTest extends TransactionalLog {
         assertThat(aborted(0, Long.MAX_VALUE)).isEmpty();
         assertThat(fixture.log.lastStableOffset()).isEqualTo(fixture.log.logEndOffset());
         assertThat(readCommitted()).isEqualTo(visible);
+    }
+
+    /** The older snapshot ends in a segment that compaction has rewritten, or just before one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecoveryWithoutTheNewestSnapshotLeavesOnlyUndecidedTransactionsOpen(boolean endsInSegment)
+            throws IOException {
+        write(7, "deleted", "committed");
+        roll();
+        fixture.log.retention().advanceLogStart(1);
+        append("a", "replaced");
+        write(7, "a", "committed");
+        append("large", "x".repeat(600));
+        commitAll();
+        if (endsInSegment) {
+            fixture.closeAndReopen();
+        } else {
+            roll();
+        }
+        Path older = SegmentFiles.snapshot(fixture.path(), fixture.log.lastIndex());
+        byte[] olderBytes = SmallFiles.read(fixture.disk, older);
+        roll();
+        end(7, COMMIT);
+        append("also large", "x".repeat(600));
+        fixture.now += fixture.config.producerIdExpirationMs();
+        roll();
+        compact(EVERYWHERE);
+        compactLater(EVERYWHERE);
+        assertThat(markers()).isEmpty();
+        write(8, "b", "undecided");
+        commitAll();
+        List<String> visible = readCommitted();
+        fixture.close();
+
+        for (long index : SegmentFiles.numbers(fixture.disk, fixture.path(), SegmentFiles.SNAPSHOT)) {
+            fixture.disk.flip(SegmentFiles.snapshot(fixture.path(), index), 20, 1);
+        }
+        SmallFiles.replace(fixture.disk, older, ByteBuffer.wrap(olderBytes));
+        fixture.open();
+        commitAll();
+        assertThat(readCommitted()).isEqualTo(visible).contains("a=committed").doesNotContain("b=undecided");
     }
 }
