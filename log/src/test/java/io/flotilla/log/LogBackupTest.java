@@ -329,4 +329,52 @@ class LogBackupTest extends TransactionalLog {
 
         assertThat(fixture.log.backup().isForeign(savedTerm, endOffset, 4)).isEqualTo(foreign);
     }
+
+    private void appendTwo(String firstKey, String secondKey) {
+        try (RecordBatchBuilder batch = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            batch.append(fixture.now, firstKey, "1").append(fixture.now, secondKey, "1");
+            fixture.log.append(batch.build(), term, fixture.now);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anUploadThatErasesStoresNoDeletedRecordOfItsFirstBatch(boolean erases) throws IOException {
+        appendTwo("deleted", "kept");
+        commitAll();
+        fixture.log.retention().advanceLogStart(1);
+        Generation copy = fixture.log
+                .backup()
+                .nextUpload(Generation.startingAt(1), Long.MAX_VALUE, ORIGIN, 1, 1, 1_000, fixture.now, erases)
+                .run(store)
+                .orElseThrow();
+
+        assertThat(copy.isErased()).isEqualTo(erases);
+        assertThat(restore(new Generation(0, 2, 1, copy.objects(), 0, 0)))
+                .isEqualTo(erases ? List.of("kept=1") : List.of("deleted=1", "kept=1"));
+    }
+
+    @Test
+    void aRescueTakesARecordOnceThatTwoGenerationsHold() throws IOException {
+        append("a", "1");
+        appendTwo("b", "c");
+        append("d", "1");
+        Generation old = extend(Generation.EMPTY, 3, ONE_BATCH);
+        RemoteObject all = extend(Generation.EMPTY, 4, 1_000).objects().get(0);
+
+        assertThat(restore(old.plus(all, 1, 0, 0), true)).containsExactly("a=1", "b=1", "c=1", "d=1");
+    }
+
+    @Test
+    void anAbortWhoseMarkerFollowsAGapLeavesTheGapToALostCommit() throws IOException {
+        write(1, "a", "aborted");
+        write(2, "b", "committed");
+        end(2, COMMIT);
+        write(2, "b", "aborted");
+        end(2, ABORT);
+        end(1, ABORT);
+
+        assertThat(restore(extend(Generation.EMPTY, 6, ONE_BATCH).retain(object -> object.baseOffset() != 2)))
+                .containsExactly("b=committed");
+    }
 }

@@ -363,6 +363,19 @@ class TieredLogTest {
         assertThat(survivor.log.tiering().expiredObjects()).isEmpty();
     }
 
+    @Test
+    void aReplicaUploadsNothingWhileItsSegmentsDoNotContinueItsManifest() throws IOException {
+        appendUpload();
+        leader.close();
+        leader.disk.delete(SegmentFiles.log(leader.path(), 0));
+        LogTiering tiering = leader.open().tiering();
+
+        assertThat(tiering.uploadOffset()).isLessThan(leader.log.localStartOffset());
+        assertThat(tiering.canUpload()).isFalse();
+        commitAll(leader);
+        assertThat(tiering.canUpload()).isTrue();
+    }
+
     /** Objects are deleted once the entry is committed. */
     @Test
     void aLogStartIsSyncedBeforeItCountsAlsoWithWriteCaching() throws IOException {
