@@ -111,10 +111,12 @@ final class MemoryFile {
 
     /** Makes its first so many changes durable. */
     void sync(long changes) {
-        List<Change> covered = pending.subList(0, (int) Math.max(0, changes - firstPending));
-        covered.forEach(this::apply);
-        firstPending += covered.size();
-        covered.clear();
+        int covered = (int) Math.max(0, changes - firstPending);
+        for (int i = 0; i < covered; i++) {
+            apply(pending.get(i));
+        }
+        firstPending += covered;
+        pending.subList(0, covered).clear();
     }
 
     /** A failed sync: the pages count as clean though they were not written. */
