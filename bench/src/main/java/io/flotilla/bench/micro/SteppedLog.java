@@ -31,6 +31,8 @@ public final class SteppedLog {
     public SteppedLog(FileSystem files) throws IOException {
         MetaProperties identity = new MetaProperties("cluster", 1, new UUID(1, 1));
         directory = LogDirectory.open(files, Path.of("/data"), identity, disk::add);
+        // One thread does all the work. With a second one, a fast disk gets a sync for each 2 MiB.
+        directory.setConcurrentSyncs(1);
         LogId id = new LogId("topic", new UUID(1, 2), 0);
         OpenResult opened =
                 directory.logs().open(id, new byte[] {1}, LogConfig.DEFAULT, Samples.TIMESTAMP, Losses.REFUSED);
