@@ -157,11 +157,17 @@ public final class BalanceWorkload implements Workload {
         });
     }
 
-    /** The balancer tolerates uneven leaders for a while, so the operator asks for these moves. It must make the more urgent ones itself. */
+    /**
+     * The balancer tolerates uneven leaders for a while, so the operator asks for these moves. It must make the more urgent ones itself.
+     * A move within the preferred racks can follow from such a move, and yet come first in the plan.
+     */
     private static boolean startsWithEveningLeaders(RebalanceResponse plan) {
-        return !plan.moves().isEmpty()
-                && List.of(Reason.LEADER_COUNT.label(), Reason.LEADER_TRAFFIC.label())
-                        .contains(plan.moves().get(0).reason());
+        return plan.moves().stream()
+                .map(RebalanceResponse.Move::reason)
+                .dropWhile(Reason.LEADER_RACK.label()::equals)
+                .findFirst()
+                .filter(List.of(Reason.LEADER_COUNT.label(), Reason.LEADER_TRAFFIC.label())::contains)
+                .isPresent();
     }
 
     private void report(@Nullable String problem) {
