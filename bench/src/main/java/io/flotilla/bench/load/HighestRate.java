@@ -51,6 +51,10 @@ final class HighestRate implements Measurement {
     public Map<String, Double> measure(Target target) throws IOException {
         double disk = diskMbPerSecond(target);
         target.programs().syncDisk();
+        if (!target.smoke()) {
+            // The control and the last round have freed gigabytes.
+            target.programs().fillMemory();
+        }
         Map<String, Double> figures = sendToNewTopic(target, Objects.requireNonNull(kcat));
         figures.put("control_disk_mb_s", disk);
         return figures;
