@@ -6,7 +6,11 @@ import io.flotilla.cli.Flotilla;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -39,7 +43,13 @@ class CommandReferenceTest {
 
             """;
 
+    /** A command that shares so many options with an earlier one links to it instead of repeating them. */
+    private static final int MIN_SHARED_OPTIONS = 3;
+
     private final CommandLine root = Flotilla.commandTree();
+
+    /** The options that the page has explained so far, as table rows, by command. */
+    private final Map<String, Set<String>> explained = new LinkedHashMap<>();
 
     @Test
     void everyCommandHasHelpAndAnExample() {
@@ -105,7 +115,7 @@ class CommandReferenceTest {
                 + table(CLUSTER_OPTIONS.stream()
                         .<ArgSpec>map(remote::findOption)
                         .toList())
-                + commands().stream().map(CommandReferenceTest::section).collect(Collectors.joining());
+                + commands().stream().map(this::section).collect(Collectors.joining());
         if (Boolean.getBoolean("flotilla.docs.write")) {
             Files.writeString(PAGE, page);
         }
@@ -140,7 +150,7 @@ class CommandReferenceTest {
                 .map(example -> example.strip().replace("%%", "%"));
     }
 
-    private static String section(CommandSpec command) {
+    private String section(CommandSpec command) {
         String name = command.qualifiedName();
         boolean isRemote = isRemote(command);
         StringBuilder text = new StringBuilder("\n" + "#".repeat(name.split(" ", -1).length) + " " + name + "\n\n");
@@ -155,7 +165,7 @@ class CommandReferenceTest {
         List<ArgSpec> arguments = Stream.<ArgSpec>concat(command.positionalParameters().stream(), options)
                 .filter(argument -> !argument.hidden())
                 .toList();
-        text.append(arguments.isEmpty() ? "" : "\n" + table(arguments));
+        text.append(explain(name, arguments));
         if (!command.usageMessage().exitCodeList().isEmpty()) {
             text.append(command.usageMessage().exitCodeList().entrySet().stream()
                     .map(code -> "- " + code.getKey() + ": " + code.getValue() + "\n")
@@ -167,10 +177,40 @@ class CommandReferenceTest {
                 .toString();
     }
 
+    private String explain(String command, List<ArgSpec> arguments) {
+        String nearest = "";
+        List<ArgSpec> shared = List.of();
+        for (var earlier : explained.entrySet()) {
+            List<ArgSpec> same = arguments.stream()
+                    .filter(argument ->
+                            argument.isOption() && earlier.getValue().contains(row(argument)))
+                    .toList();
+            if (same.size() >= MIN_SHARED_OPTIONS && same.size() > shared.size()) {
+                nearest = earlier.getKey();
+                shared = same;
+            }
+        }
+        List<ArgSpec> own = new ArrayList<>(arguments);
+        own.removeAll(shared);
+        explained.put(command, own.stream().map(CommandReferenceTest::row).collect(Collectors.toSet()));
+        return (own.isEmpty() ? "" : "\n" + table(own)) + (shared.isEmpty() ? "" : link(nearest, shared));
+    }
+
+    private static String link(String command, List<ArgSpec> options) {
+        String names = options.stream()
+                .map(option -> "`" + ((OptionSpec) option).longestName() + "`")
+                .collect(Collectors.joining(", "));
+        return "\nAs in [`" + command + "`](#" + command.replace(' ', '-') + "): " + names + ".\n";
+    }
+
     private static String table(List<ArgSpec> arguments) {
         return arguments.stream()
-                .map(argument -> "| `" + synopsis(argument) + "` | " + prose(argument.description()) + " |\n")
+                .map(CommandReferenceTest::row)
                 .collect(Collectors.joining("", "| Argument | Meaning |\n|---|---|\n", ""));
+    }
+
+    private static String row(ArgSpec argument) {
+        return "| `" + synopsis(argument) + "` | " + prose(argument.description()) + " |\n";
     }
 
     private static String synopsis(ArgSpec argument) {
