@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A machine's state is what its log says, and nobody sees any other, whatever transactions and faults come between. */
+/** A machine's state is what its log says, and requests see no other, whatever transactions and faults come between. */
 class MachineAndLogTest {
     private static final TransactionalWrite PRODUCER = new TransactionalWrite(7, (short) 0, VerificationGuard.NONE);
     private static final TransactionMarker COMMIT = new TransactionMarker(7, (short) 0, true, 1);

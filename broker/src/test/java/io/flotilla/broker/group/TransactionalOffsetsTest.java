@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offsets that a transaction commits: who may write them, and what happens until its marker. */
 class TransactionalOffsetsTest {
-    private static final MemberIdentity NOBODY = new MemberIdentity("", null);
+    private static final MemberIdentity NO_MEMBER = new MemberIdentity("", null);
     private static final List<TopicPartition> PARTITION = List.of(partition("t", 0));
 
     private final GroupBed bed = new GroupBed();
@@ -38,7 +38,7 @@ class TransactionalOffsetsTest {
     @ValueSource(booleans = {false, true})
     void aNewOwnerWaitsForTheMarkerAlsoAtTheNextCoordinator(boolean commit) {
         commitPlainly(1);
-        commitInTransaction(NOBODY, -1, 2);
+        commitInTransaction(NO_MEMBER, -1, 2);
         bed.failOver();
 
         assertThat(fetch(true)).isSameAs(CommittedOffset.UNSTABLE);
@@ -61,7 +61,7 @@ class TransactionalOffsetsTest {
 
         assertThat(commitInTransaction(member.identity(), former, 1)).isEqualTo(ILLEGAL_GENERATION);
         assertThat(commitInTransaction(member.identity(), member.generation, 2)).isEqualTo(NONE);
-        assertThat(commitInTransaction(NOBODY, -1, 3)).as("an old producer").isEqualTo(NONE);
+        assertThat(commitInTransaction(NO_MEMBER, -1, 3)).as("an old producer").isEqualTo(NONE);
     }
 
     @Test
@@ -70,7 +70,7 @@ class TransactionalOffsetsTest {
 
         assertThat(commitInTransaction(new MemberIdentity("gone", null), -1, 1)).isEqualTo(UNKNOWN_MEMBER_ID);
         assertThat(commitInTransaction(new MemberIdentity("", "gone"), -1, 1)).isEqualTo(UNKNOWN_MEMBER_ID);
-        assertThat(commitInTransaction(NOBODY, 1, 1)).isEqualTo(UNKNOWN_MEMBER_ID);
+        assertThat(commitInTransaction(NO_MEMBER, 1, 1)).isEqualTo(UNKNOWN_MEMBER_ID);
     }
 
     @Test
@@ -85,7 +85,7 @@ class TransactionalOffsetsTest {
 
     @Test
     void aLaterPlainCommitWins() {
-        commitInTransaction(NOBODY, -1, 2);
+        commitInTransaction(NO_MEMBER, -1, 2);
         commitPlainly(1);
         end(true);
 
@@ -95,7 +95,7 @@ class TransactionalOffsetsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDeletedOffsetDoesNotReturnWithTheMarker(boolean wholeGroup) {
-        commitInTransaction(NOBODY, -1, 2);
+        commitInTransaction(NO_MEMBER, -1, 2);
         if (wholeGroup) {
             assertThat(bed.delete()).isEqualTo(NONE);
         } else {
@@ -113,7 +113,7 @@ class TransactionalOffsetsTest {
         if (hadOffset) {
             commitPlainly(1);
         }
-        commitInTransaction(NOBODY, -1, 2);
+        commitInTransaction(NO_MEMBER, -1, 2);
         bed.failOver();
         bed.loop.advance(RETENTION_MS + 2 * CHECK_MS);
         end(true);
@@ -124,8 +124,8 @@ class TransactionalOffsetsTest {
     @Test
     void theCleanupOfADeletedTopicSparesThePendingOffsetOfItsNamesake() {
         var former = new CommitCommand.OffsetToCommit(new TopicPartition("t", topicId("former"), 0), 1, 0, "");
-        bed.commit(new CommitCommand(GROUP, NOBODY, -1, -1, false, List.of(former)));
-        commitInTransaction(NOBODY, -1, 2);
+        bed.commit(new CommitCommand(GROUP, NO_MEMBER, -1, -1, false, List.of(former)));
+        commitInTransaction(NO_MEMBER, -1, 2);
         bed.host.execute(machine -> machine.topicsDeleted(Map.of("t", topicId("former"))));
         bed.loop.advance(1);
         end(true);
@@ -138,7 +138,7 @@ class TransactionalOffsetsTest {
     }
 
     private void commitPlainly(long offset) {
-        assertThat(bed.commit(command(NOBODY, -1, offset))).containsExactly(NONE);
+        assertThat(bed.commit(command(NO_MEMBER, -1, offset))).containsExactly(NONE);
     }
 
     private ErrorCode commitInTransaction(MemberIdentity member, int generation, long offset) {

@@ -31,8 +31,7 @@ final class DiskMeter {
     private static final int FULL_ROUNDS_PER_PROBE = 32;
 
     // A log that writes during its syncs hides the copy into the page cache, about 2 ms for 4 MiB, and pays one more
-    // sync for that.
-    // On a slower disk than this, the sync costs too much or the copy too little.
+    // sync for that. On a slower disk than this, the sync costs too much or the copy too little.
     private static final long MAX_OVERLAP_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MIN_OVERLAP_BYTES_PER_SECOND = 250_000_000;
 
