@@ -7,6 +7,7 @@ import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.segment.PurgeMarksFile;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.Configuration;
@@ -15,6 +16,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was deleted from a compacted partition stays deleted on all replicas, though each compacts for itself. */
 class TombstonesTest extends CompactedTopic {
@@ -79,8 +82,10 @@ class TombstonesTest extends CompactedTopic {
         assertThat(newest(4).get(DELETED)).isNull();
     }
 
-    @Test
-    void aKeyStaysDeletedOnABrokerThatMissedItsRemovalAndIsAddedBack() throws IOException {
+    /** Below format version 4, a restart loses the purge marks that would show the returning log to be stale. */
+    @ParameterizedTest(name = "purge marks kept: {0}")
+    @ValueSource(booleans = {true, false})
+    void aKeyStaysDeletedOnABrokerThatMissedItsRemovalAndIsAddedBack(boolean keepsMarks) throws IOException {
         int leader = cluster.awaitLeader();
         int away = leader % 3 + 1;
         int other = away % 3 + 1;
@@ -96,6 +101,10 @@ class TombstonesTest extends CompactedTopic {
             compact(other);
         }
         assertThat(newest(leader)).doesNotContainKey(DELETED);
+        if (!keepsMarks) {
+            restartWithoutPurgeMarks(leader);
+            restartWithoutPurgeMarks(other);
+        }
 
         cluster.reassign(1, 2, 3);
         cluster.start(away);
@@ -103,6 +112,14 @@ class TombstonesTest extends CompactedTopic {
         cluster.awaitEqualReplicas();
         assertThat(newest(away).keySet()).contains("filler 0").doesNotContain(DELETED);
         assertThat(isReReplicated(away)).isTrue();
+    }
+
+    private void restartWithoutPurgeMarks(int broker) throws IOException {
+        cluster.stop(broker);
+        cluster.broker(broker)
+                .files
+                .delete(DATA.resolve(TestCluster.TOPIC + "-0").resolve(PurgeMarksFile.NAME));
+        cluster.start(broker);
     }
 
     // ---- a log from before its replica forgot its votes: the others may have dropped tombstones that it lacks

@@ -225,6 +225,29 @@ class RecoveryTest extends RecoveryFixture {
         assertThat(records(3)).startsWith(records.get(5)).endsWith("9:idempotent");
     }
 
+    /** Until the later entries arrive, a follower counts votes by these members. */
+    @Test
+    void aSnapshotNamesTheMembersAtItsIndexAfterUpkeepHasDroppedOldConfigurations() {
+        cluster.reassign(1, 3);
+        cluster.await(() -> !cluster.assignment().isPending());
+        cluster.awaitEqualReplicas();
+        Configuration atSnapshot = cluster.replica(3).quorum().configuration();
+        fillSegments(3);
+        cluster.reassign(1, 2, 3);
+        cluster.await(() -> !cluster.assignment().isPending());
+        cluster.loop.advance(2 * ReplicaUpkeep.PASS_NANOS / 1_000_000);
+        cluster.deleteRecords(cluster.awaitLeader(), 4);
+
+        cluster.stop(3);
+        cluster.replaceDisk(3);
+        cluster.start(3);
+        cluster.awaitEqualReplicas();
+
+        Replica copy = cluster.replica(3);
+        assertThat(copy.group().core().configurationAt(copy.log().firstIndex() - 1))
+                .isEqualTo(atSnapshot);
+    }
+
     @Test
     void aNewReplicaOnAnEmptyDiskIsBuiltFromTheOthers() {
         List<String> records = fillSegments(2);

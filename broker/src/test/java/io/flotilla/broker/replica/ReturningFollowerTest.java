@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Broker 3 returns to its group with an old log. Broker 1 leads first. */
@@ -59,6 +60,65 @@ class ReturningFollowerTest extends RecoveryFixture {
         cluster.await(() -> !cluster.assignment().isPending());
         cluster.awaitEqualReplicas();
         assertThat(records(3)).containsExactly("0:restored");
+    }
+
+    /** A snapshot may have brought it a manifest with objects that the recovered leader never listed. */
+    @Test
+    void aTieredLogIsReplicatedAgainAfterAnUnsafeRecovery() throws IOException {
+        TestTiering tiering = new TestTiering(cluster);
+        cluster.produce(cluster.awaitLeader(), Batches.of("a"));
+        tiering.tier();
+
+        recoverOnBroker2AndAddBroker3();
+
+        assertThat(setAsideLogs()).hasSize(1);
+        assertThat(cluster.replica(3).log().manifest().endOffset()).isEqualTo(1);
+        assertThat(cluster.replica(3).highWatermark()).isEqualTo(3);
+    }
+
+    /** A snapshot may have brought the recovered leader a manifest with objects that no entry of its log lists. */
+    @Test
+    void aTieredLogWithoutUploadsIsReplicatedAgainAfterAnUnsafeRecovery() throws IOException {
+        cluster.changeSettings(Map.of("remote.storage.enable", "true"));
+        cluster.produce(1, Batches.of("a"));
+
+        recoverOnBroker2AndAddBroker3();
+
+        assertThat(setAsideLogs()).hasSize(1);
+        assertThat(records(3)).containsExactly("0:a", "1:recovered");
+    }
+
+    @Test
+    void aLocalLogContinuesAfterAnUnsafeRecovery() throws IOException {
+        cluster.produce(1, Batches.of("a"));
+
+        recoverOnBroker2AndAddBroker3();
+
+        assertThat(setAsideLogs()).isEmpty();
+        assertThat(records(3)).containsExactly("0:a", "1:recovered");
+    }
+
+    private void recoverOnBroker2AndAddBroker3() {
+        cluster.awaitEqualReplicas();
+        cluster.cutOff(2);
+        cluster.cutOff(3);
+        cluster.kill(1);
+        cluster.stop(3);
+        cluster.reconnect(2);
+        cluster.awaitElections();
+        Replica survivor = cluster.replica(2);
+        cluster.loop.execute(() -> survivor.group().forceSoleVoter(RecoveryTerms.next(survivor.term(), 0)));
+        cluster.produce(cluster.awaitLeader(), Batches.of("recovered"));
+        cluster.reassign(2, 3);
+        cluster.start(3);
+        cluster.await(() -> !cluster.assignment().isPending());
+        cluster.awaitEqualReplicas();
+    }
+
+    private List<String> setAsideLogs() throws IOException {
+        return cluster.broker(3).files.list(LOG.getParent()).stream()
+                .filter(name -> name.endsWith("-stray"))
+                .toList();
     }
 
     /** The leader's compaction has merged offsets 1 to 4 into one empty batch, and the follower's log ends after offset 2. */
