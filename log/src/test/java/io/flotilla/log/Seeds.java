@@ -25,12 +25,17 @@ public final class Seeds {
         return new Random(new SplittableRandom(seed).nextLong());
     }
 
-    /** For a power loss: of no file is anything kept that was not synced. */
+    /** For a power loss that drops all unsynced writes and all unsynced changes of names. */
     public static Random nothingKept() {
         return new Random(1) {
             @Override
             public int nextInt(int bound) {
                 return 0;
+            }
+
+            @Override
+            public boolean nextBoolean() {
+                return false;
             }
         };
     }
