@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,11 @@ class LogBackupTest extends TransactionalLog {
     }
 
     private List<String> restore(Generation copy, boolean joined, boolean abortsUnfinished) throws IOException {
+        return restore(copy, joined, abortsUnfinished, UnaryOperator.identity());
+    }
+
+    private List<String> restore(Generation copy, boolean joined, boolean abortsUnfinished, UnaryOperator<Piece> change)
+            throws IOException {
         LogFixture target = new LogFixture();
         target.directory = LogDirectory.open(target.disk, target.root, LogFixture.IDENTITY, target.tasks.background);
         ObjectScan scan = new ObjectScan(
@@ -84,7 +90,7 @@ class LogBackupTest extends TransactionalLog {
                 .build(ID, Snapshots.restored(new byte[] {42}, copy), target.config, target.now)) {
             RestoredHistory history = new RestoredHistory(log, joined);
             for (Piece piece = scan.next(3); piece != null; piece = scan.next(3)) {
-                history.add(piece);
+                history.add(change.apply(piece));
             }
             if (abortsUnfinished) {
                 history.abortUnfinished();
@@ -376,5 +382,19 @@ class LogBackupTest extends TransactionalLog {
 
         assertThat(restore(extend(Generation.EMPTY, 6, ONE_BATCH).retain(object -> object.baseOffset() != 2)))
                 .containsExactly("b=committed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aRescueKeepsAnAbortThatALaterPieceDoesNotList(int end) throws IOException {
+        write(1, "a", "aborted");
+        write(1, "b", "aborted");
+        end(1, ABORT);
+        UnaryOperator<Piece> forgetful = piece -> piece instanceof Piece.Batches batches && piece.endOffset() > 1
+                ? new Piece.Batches(batches.endOffset(), batches.bytes(), List.of())
+                : piece;
+
+        assertThat(restore(extend(Generation.EMPTY, end, ONE_BATCH), true, false, forgetful))
+                .isEmpty();
     }
 }

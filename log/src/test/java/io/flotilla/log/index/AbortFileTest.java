@@ -3,8 +3,11 @@ package io.flotilla.log.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.log.Seeds;
+import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,5 +64,44 @@ class AbortFileTest {
 
         assertThat(index.overlapping(0, 100).read(disk, DIRECTORY, 0, 100))
                 .containsExactly(new AbortedTransaction(2, 20, 21));
+    }
+
+    @Test
+    void anAppendSurvivesAPowerLoss() throws IOException {
+        MemoryFileSystem disk = new MemoryFileSystem();
+        disk.createDirectories(DIRECTORY);
+        disk.syncDirectory(DIRECTORY.getParent());
+        AbortFile file = AbortFile.empty(11, 1).append(disk, DIRECTORY, abortsOf(1));
+        disk.syncDirectory(DIRECTORY);
+        disk.powerLoss(Seeds.nothingKept());
+
+        List<Long> producers = new ArrayList<>();
+        file.read(disk, DIRECTORY, 0, 100, aborted -> producers.add(aborted.producerId()));
+        assertThat(producers).containsExactly(1L);
+    }
+
+    @Test
+    void aFileWithOtherTransactionsOfTheSameGenerationIsRefused() throws IOException {
+        MemoryFileSystem disk = new MemoryFileSystem();
+        disk.createDirectories(DIRECTORY);
+        AbortFile listed = AbortFile.empty(11, 1).append(disk, DIRECTORY, abortsOf(1, 2));
+        AbortFile.empty(11, 1).append(disk, DIRECTORY, abortsOf(1, 3));
+
+        assertThatThrownBy(() -> listed.read(disk, DIRECTORY, 0, 100, aborted -> {}))
+                .isInstanceOf(CorruptAbortFileException.class);
+    }
+
+    /** A misdirected write leaves an intact entry, but hides the transaction that it overwrites. */
+    @Test
+    void anEntryInTheWrongPlaceIsRefused() throws IOException {
+        MemoryFileSystem disk = new MemoryFileSystem();
+        disk.createDirectories(DIRECTORY);
+        AbortFile file = AbortFile.empty(11, 1).append(disk, DIRECTORY, abortsOf(1, 2));
+        byte[] bytes = SmallFiles.read(disk, file.path(DIRECTORY));
+        System.arraycopy(bytes, AbortFile.ENTRY_BYTES, bytes, 0, AbortFile.ENTRY_BYTES);
+        SmallFiles.replace(disk, file.path(DIRECTORY), ByteBuffer.wrap(bytes));
+
+        assertThatThrownBy(() -> file.read(disk, DIRECTORY, 0, 100, aborted -> {}))
+                .isInstanceOf(CorruptAbortFileException.class);
     }
 }

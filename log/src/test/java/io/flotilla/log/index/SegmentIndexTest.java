@@ -103,6 +103,19 @@ class SegmentIndexTest {
         }
     }
 
+    /** A stale entry would point into the middle of the batch that replaces it. */
+    @Test
+    void truncationForgetsABatchThatEndsAtItsOffset() {
+        SegmentIndex index = new SegmentIndex(1000);
+        for (int i = 0; i < 3; i++) {
+            index.append(1000 + i, 100L * i, 10 + i, 99);
+        }
+        index.truncate(1002, 11, 1001);
+
+        assertThat(index.positionBefore(9999)).isEqualTo(100);
+        assertThat(index.offsetBeforeTime(99, 9999)).isEqualTo(1001);
+    }
+
     private void store(SegmentIndex index, long size) throws IOException {
         IndexWrite sealed = IndexFiles.seal(index, size);
         write(OFFSETS, sealed.offsets());

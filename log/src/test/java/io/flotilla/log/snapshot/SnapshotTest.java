@@ -85,4 +85,10 @@ class SnapshotTest {
 
         assertThatThrownBy(() -> Snapshot.decode(newer.array())).hasMessageContaining("unknown version");
     }
+
+    /** During an upgrade, a follower of an older release must be able to install it. */
+    @Test
+    void aLogWithoutNewerFeaturesKeepsVersion3() {
+        assertThat(ByteBuffer.wrap(example()).getShort(8)).isEqualTo((short) 3);
+    }
 }
