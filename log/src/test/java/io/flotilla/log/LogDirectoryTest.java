@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -440,5 +441,34 @@ class LogDirectoryTest {
         assertThatThrownBy(() -> open(NODE_1))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(LogDirectoryException.class);
+    }
+
+    /** An older release would misread the newer files. */
+    @Test
+    void aRaisedFormatSurvivesAPowerLossAndIsNeverLowered() throws IOException {
+        LogDirectory directory = open(NODE_1);
+        directory.raiseFormat(3);
+        directory.raiseFormat(2);
+        directory.abandon();
+        disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(MetaProperties.read(disk, ROOT).orElseThrow().formatVersion())
+                .isEqualTo(3);
+    }
+
+    /** Recovery would take a write in progress for a torn one, and cut it off. */
+    @Test
+    void anOpenLogIsNeitherRecoveredNorRemoved() throws IOException {
+        LogDirectory directory = open(NODE_1);
+        PartitionLog log = openLog(directory, TOPIC);
+        List<Path> touched = new ArrayList<>();
+        disk.setFaults((operation, path) -> touched.add(path));
+
+        assertThatThrownBy(() -> openLog(directory, TOPIC)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> directory.logs().delete(TOPIC)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> directory.logs().setAside(TOPIC, "unknown")).isInstanceOf(IllegalStateException.class);
+        assertThat(touched).isEmpty();
+        close(log);
+        close(directory);
     }
 }

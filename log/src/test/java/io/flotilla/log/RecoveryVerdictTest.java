@@ -8,6 +8,7 @@ import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.LogConfig;
@@ -15,6 +16,7 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.Snapshots;
+import io.flotilla.log.verdict.LossEvidence;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -301,5 +303,74 @@ class RecoveryVerdictTest extends RecoveryFixture {
 
         assertThat(fixture.open().logEndOffset()).isEqualTo(5);
         assertThat(fixture.log.lastIndex()).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSoleReplicaMissesALogThatClosedRightAfterItsCommit(boolean reopens) throws IOException {
+        fixture.open();
+        fixture.log.committed(append(3));
+        fixture.close();
+        if (reopens) {
+            fixture.open();
+            fixture.kill();
+        }
+        SmallFiles.deleteDirectory(fixture.disk, fixture.path());
+
+        assertThat(fixture.tryOpen()).isInstanceOf(OpenResult.Damaged.class);
+    }
+
+    @Test
+    void aReplicaOfAnOutdatedDirectoryStillAbstainsAfterAPowerLoss() throws IOException {
+        fixture.hasPeers = true;
+        fixture.await(fixture.open().close());
+        fixture.directory.logs().report(LogFixture.ID, LossEvidence.OUTDATED_DIRECTORY);
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(fixture.open().flags().isForgetful()).isTrue();
+    }
+
+    /** A replica that took itself for the only voter would elect itself. */
+    @Test
+    void aLogStillKnowsOfOtherVotersAfterAPowerLoss() throws IOException {
+        fixture.open();
+        fixture.directory.logs().setShared(LogFixture.ID);
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(fixture.open().flags().isShared()).isTrue();
+    }
+
+    /** A replay of the redo journal skips a log without it. */
+    @Test
+    void aLogThatOnceLostItsMetadataKeepsItsJournaledRecordsInALaterPowerLoss() throws IOException {
+        fixture.redoBytes = 8 << 20;
+        fixture.open();
+        vote();
+        fixture.close();
+        fixture.disk.delete(fixture.path().resolve(PartitionMetadata.FILE));
+        fixture.open();
+        append(1);
+        long last = append(1);
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(fixture.open().lastIndex()).isEqualTo(last);
+    }
+
+    @Test
+    void aPowerLossStillCountsForALogThatCouldNotOpen() throws IOException {
+        fixture.open();
+        fixture.log.committed(append(12));
+        fixture.close();
+        fixture.open();
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+        fixture.disk.delete(segment(5));
+        assertThat(fixture.tryOpen()).isInstanceOf(OpenResult.Damaged.class);
+        fixture.kill();
+
+        assertThat(LastStop.read(fixture.disk, LogFixture.ROOT)).isEqualTo(LastStop.POWER_LOST);
     }
 }

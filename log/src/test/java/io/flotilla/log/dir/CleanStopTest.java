@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.log.Batches;
 import io.flotilla.log.LogFixture;
 import io.flotilla.log.Seeds;
+import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.LastStop;
 import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -87,5 +90,16 @@ class CleanStopTest {
 
         assertThat(fixture.directory.failure()).isNotNull();
         assertThat(closeDirectory()).isEqualTo(LastStop.DISK_FAILED);
+    }
+
+    /** Another broker learns only from these stamps that its directory was rolled back. */
+    @Test
+    void aStopSavesTheNewestStampsOfOtherBrokers() throws IOException {
+        List<DirectoryStamp> stamps = List.of(new DirectoryStamp(new UUID(5, 6), 7, 8));
+        fixture.directory.counter().remember(2, stamps);
+        fixture.closeAndReopen();
+
+        assertThat(fixture.directory.counter().stampsOf(2)).isEqualTo(stamps);
+        fixture.close();
     }
 }

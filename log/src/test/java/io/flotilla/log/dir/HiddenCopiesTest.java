@@ -4,6 +4,8 @@ import static io.flotilla.log.LogFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.LogFixture;
+import io.flotilla.log.Seeds;
+import io.flotilla.log.counter.DirectoryCounter;
 import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
@@ -140,6 +142,20 @@ class HiddenCopiesTest {
         fixture.hasPeers = true;
 
         assertThat(fixture.open().flags().isForgetful()).isTrue();
+    }
+
+    @Test
+    void theHiddenFilesCountAfterADowngradeOnAFullDisk() throws IOException {
+        run(1, true);
+        Run downgraded = runOlderRelease(2);
+        disk.setCapacity(0);
+        new HiddenCopies(disk, ROOT).reconcile(true);
+        disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(new DirectoryCounter(disk, ROOT, LogFixture.IDENTITY::directoryId).lacks(downgraded.stamp))
+                .isFalse();
+        disk.setCapacity(Long.MAX_VALUE);
+        assertOpensAs(downgraded);
     }
 
     private Run run(int number, boolean stopsCleanly) throws IOException {

@@ -150,4 +150,53 @@ class LogMoveTest {
         assertThat(failing.failure()).isNotNull();
         assertThat(other.failure()).isNull();
     }
+
+    /** Both directories have the log then, and only the note says which one counts. */
+    @Test
+    void aCopyWhoseSourceIsStillThereNamesItAfterAPowerLoss() throws IOException {
+        failBeforeTheSourceIsDeleted();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(LogMove.movedFrom(to, LogFixture.ID)).isEqualTo(LogFixture.IDENTITY.directoryId());
+    }
+
+    /** The copy takes new records next, so the source must not count again if its disk returns. */
+    @Test
+    void aCopyThatDisownsItsSourceCountsAfterAPowerLoss() throws IOException {
+        failBeforeTheSourceIsDeleted();
+        LogMove.disownSource(to, LogFixture.ID);
+        fixture.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(LogMove.movedFrom(to, LogFixture.ID)).isNull();
+    }
+
+    private void failBeforeTheSourceIsDeleted() {
+        fixture.await(fixture.log.close());
+        fixture.disk.setFaults((operation, path) -> {
+            if (operation == Operation.RENAME && LogFixture.ROOT.equals(path.getParent())) {
+                throw new IOException("broken");
+            }
+        });
+        assertThatThrownBy(this::finish).hasMessage("broken");
+    }
+
+    /** A directory seals and recovers only the logs that it lists. */
+    @Test
+    void onlyTheTargetListsAMovedLog() throws IOException {
+        finish();
+
+        assertThat(to.logs().list()).containsExactly(LogFixture.ID);
+        assertThat(fixture.directory.logs().list()).isEmpty();
+    }
+
+    @Test
+    void aMoveThatBeginsAgainCopiesEverythingAgain() throws IOException {
+        copy();
+        move.begin();
+        byte[] expected = SmallFiles.read(fixture.disk, SegmentFiles.log(fixture.path(), 0));
+        finish();
+        fixture.disk.powerLoss(Seeds.nothingKept());
+
+        assertThat(SmallFiles.read(fixture.disk, SegmentFiles.log(moved, 0))).isEqualTo(expected);
+    }
 }
