@@ -300,6 +300,21 @@ class RebalanceTest {
         assertThat(first.join().error()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     }
 
+    /** That member still reads its partitions. */
+    @Test
+    void aMemberThatJoinsAndLeavesDoesNotCountForOneThatHasNotJoined() {
+        Client leaving = bed.client("t");
+        bed.stabilize(a, b, leaving);
+        CompletableFuture<JoinResult> first = a.join();
+        leaving.join();
+
+        leaving.leave();
+
+        assertThat(first).isNotDone();
+        b.joined(b.join());
+        assertThat(a.joined(first).members()).hasSize(2);
+    }
+
     @Test
     void aMemberThatLeavesWhileOthersAwaitTheirAssignmentSendsThemBack() {
         CompletableFuture<JoinResult> first = a.join();

@@ -78,6 +78,32 @@ class StaticMemberTest {
         assertThat(restarted.sync(Map.of()).join().error()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
     }
 
+    /** The next coordinator would know only its predecessor, and take that one's commits. */
+    @Test
+    void aRestartThatCannotBeStoredGetsNoAssignment() {
+        bed.stabilize(one, two);
+        bed.partition.maxBatchBytes = 200;
+
+        assertThat(bed.staticClient("two", "t").join()).isNotDone();
+        assertThat(one.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+    }
+
+    @Test
+    void aRestartThatWaitsForAWriteAndCannotBeStoredGetsNoAssignment() {
+        bed.stabilize(one, two);
+        bed.partition.holdCommits = true;
+        bed.staticClient("one", "t").join();
+        Client restarted = bed.staticClient("two", "t");
+        CompletableFuture<JoinResult> joins = restarted.join();
+        bed.partition.maxBatchBytes = 200;
+        bed.partition.holdCommits = false;
+        bed.partition.commit();
+        bed.loop.run();
+
+        restarted.joined(joins);
+        assertThat(restarted.sync(Map.of()).join().error()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+    }
+
     @Test
     void aRestartedMemberTakesItsPlaceBackInAFullGroup() {
         bed.stabilize(one, two, bed.client("t"), bed.client("t"));

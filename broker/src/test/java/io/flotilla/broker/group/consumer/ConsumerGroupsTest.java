@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsumerGroupsTest {
     private final ConsumerBed bed = new ConsumerBed();
@@ -48,16 +50,35 @@ class ConsumerGroupsTest {
         assertThat(bed.list()).containsExactly(new ListedGroup(GROUP, "consumer", "consumer", "Stable"));
     }
 
-    @Test
-    void aMemberThatDoesNotGiveUpInTimeIsRemoved() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMemberThatDoesNotGiveUpInTimeIsRemoved(boolean failsOver) {
         a.beat();
         b.beat();
         a.send(a.full());
-        bed.failOver();
+        if (failsOver) {
+            bed.failOver();
+        }
         bed.loop.advance(ConsumerBed.REBALANCE_MS);
         assertThat(a.beat()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         b.beat();
         assertThat(b.owned).hasSize(4);
+    }
+
+    /** Its partitions would go to another member while it reads them. */
+    @Test
+    void aMemberThatGaveUpInTimeStays() {
+        bed.settle(a, b);
+        bed.loop.advance(ConsumerBed.REBALANCE_MS);
+        assertThat(a.beat()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void theNextCoordinatorRemovesAMemberThatItNeverHearsFrom() {
+        a.beat();
+        bed.failOver();
+        bed.loop.advance(ConsumerBed.SESSION_MS);
+        assertThat(bed.commit("a", a.epoch, 0)).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     }
 
     @Test
@@ -102,6 +123,37 @@ class ConsumerGroupsTest {
         a.beat();
         assertThat(a.error(ownsAll)).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
         assertThat(a.error(a.full().memberEpoch(a.epoch + 1))).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
+    }
+
+    @Test
+    void onlyThePreviousEpochIsExcusedAndOnlyWithAListOfPartitions() {
+        a.beat();
+        int first = a.epoch;
+        bed.settle(a, b);
+        int previous = a.epoch;
+        b.leave(-1);
+        a.beat();
+
+        assertThat(a.error(a.full().memberEpoch(first))).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
+        assertThat(a.error(a.minimal().memberEpoch(previous))).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
+        assertThat(a.error(a.full().memberEpoch(previous))).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aCommitWithAnOldEpochCountsUntilThePartitionIsGivenUp() {
+        a.beat();
+        int first = a.epoch;
+        b.topics = List.of();
+        bed.settle(b, a);
+        assertThat(a.epoch).isGreaterThan(first);
+        b.topics = List.of("t");
+        b.beat();
+        a.beat();
+        assertThat(a.numbers()).doesNotContain(3);
+        assertThat(bed.commit("a", first, 3)).as("while it revokes").isEqualTo(ErrorCode.NONE);
+
+        bed.settle(a, b);
+        assertThat(bed.commit("a", first, 3)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
     }
 
     @Test

@@ -73,6 +73,71 @@ class ConversionTest {
         assertThat(modern.owned).hasSize(4);
     }
 
+    /** Its partitions would go to another member while it reads them. */
+    @Test
+    void aClassicMemberStaysAsLongAsItSendsHeartbeats() {
+        shareWithModern(old);
+        for (int i = 0; i < 3; i++) {
+            bed.loop.advance(20_000);
+            modern.beat();
+            assertThat(old.heartbeat()).isEqualTo(ErrorCode.NONE);
+        }
+    }
+
+    @Test
+    void aClassicMemberIsCalledToJoinOnceItsPartitionsAreFree() {
+        bed.settle(modern);
+        old.rejoin(false);
+        assertThat(old.owned).isEmpty();
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.NONE);
+
+        bed.settle(modern);
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+    }
+
+    @Test
+    void aClassicMemberWithAnOldGenerationIsFenced() {
+        old.rejoin(false);
+        int first = old.generation;
+        shareWithModern(old);
+        old.generation = first;
+
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(bed.commit(old.id, first, modern.numbers().get(0))).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+    }
+
+    @Test
+    void aReplacedStaticClassicMemberCanNeitherRejoinNorRemoveItsSuccessor() {
+        ClassicClient former = new ClassicClient(bed, "one");
+        shareWithModern(former);
+        ClassicClient successor = new ClassicClient(bed, "one");
+        successor.rejoin(false);
+
+        assertThat(former.rejoin(false)).isEqualTo(ErrorCode.FENCED_INSTANCE_ID);
+        List<MemberIdentity> leaving = List.of(new MemberIdentity(former.id, "one"));
+        assertThat(bed.ask(machine -> machine.leave(GROUP, leaving, null)).each())
+                .containsExactly(ErrorCode.FENCED_INSTANCE_ID);
+        assertThat(successor.heartbeat()).isEqualTo(ErrorCode.NONE);
+    }
+
+    /** The next member would upgrade that group again, from its old generation. */
+    @Test
+    void aStaticRestartThatWaitsForAWriteStoresNoClassicGroupAfterAnUpgrade() {
+        new ClassicClient(bed, "one").rejoin(false);
+        bed.partition.holdCommits = true;
+        assertThat(new ClassicClient(bed, "one").join(false)).as("writes").isNotDone();
+        assertThat(new ClassicClient(bed, "one").join(false)).as("waits").isNotDone();
+        modern.send(modern.full());
+        bed.partition.holdCommits = false;
+        bed.partition.commit();
+        bed.loop.advance(0);
+        int epoch = bed.describe().groupEpoch();
+
+        bed.client("second").beat();
+
+        assertThat(bed.describe().groupEpoch()).isGreaterThan(epoch);
+    }
+
     @Test
     void emptyGroupsChangeTypeWhateverThePolicy() {
         ConsumerBed fixed = new ConsumerBed("group.consumer.migration.policy", "disabled");
@@ -181,6 +246,15 @@ class ConversionTest {
                 .containsExactly(ErrorCode.NONE, ErrorCode.UNKNOWN_MEMBER_ID);
         modern.beat();
         assertThat(modern.owned).hasSize(4);
+    }
+
+    private void shareWithModern(ClassicClient classic) {
+        for (int round = 0; round < 2; round++) {
+            bed.settle(modern);
+            classic.rejoin(false);
+        }
+        bed.settle(modern);
+        assertThat(classic.owned).hasSize(2);
     }
 
     private static String type(ConsumerBed bed) {

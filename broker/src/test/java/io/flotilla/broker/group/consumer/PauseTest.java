@@ -50,6 +50,32 @@ final class PauseTest {
     }
 
     @Test
+    void heartbeatsDoNotExtendTheTimeToFollowAPause() {
+        classic.rejoin(false);
+        pause(true);
+        for (int i = 0; i < 2; i++) {
+            assertThat(classic.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+            bed.loop.advance(5_000);
+        }
+        assertThat(classicCommit()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+    }
+
+    @Test
+    void aClassicMemberOfAConsumerGroupFollowsAPauseThoughTheOthersAreSilent() {
+        bed.settle(modern);
+        classic.rejoin(false);
+        bed.settle(modern);
+        classic.rejoin(false);
+        assertThat(classic.owned).hasSize(2);
+
+        pause(true);
+
+        assertThat(classic.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        classic.rejoin(false);
+        assertThat(classic.owned).isEmpty();
+    }
+
+    @Test
     void aSeekWaitsForTheSecondJoinOfACooperativeMember() {
         classic.rejoin(true);
         pause(true);
