@@ -89,6 +89,18 @@ class GroupHoldTest {
     }
 
     @Test
+    void aHoldThatIsSetAgainStartsANewWait() {
+        fill();
+        cluster.loop.advance(10_000);
+        set("retention.hold.groups", "");
+        cluster.loop.advance(70_000);
+
+        set("retention.hold.groups", "a");
+
+        assertThat(startAfter(0)).isZero();
+    }
+
+    @Test
     void aHigherBoundSavesOverdueRecordsAndALongerRetentionEndsTheirWait() {
         fill();
         cluster.loop.advance(70_000);

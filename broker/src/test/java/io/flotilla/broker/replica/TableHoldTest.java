@@ -99,6 +99,59 @@ class TableHoldTest {
     }
 
     @Test
+    void onlyExpiredRecordsCountAsHeldBytes() {
+        set(Map.of("iceberg.hold.bytes", "25000"));
+        fill(Map.of("retention.ms", "-1", "retention.bytes", "50000"));
+        assertThat(startAfter(10_000)).isZero();
+
+        exported(7);
+        assertThat(startAfter(0)).isEqualTo(2);
+    }
+
+    @Test
+    void recordsThatARolledBackTableNeedsAgainStartANewWait() {
+        fill(DELETE);
+        cluster.loop.advance(10_000);
+        exported(7);
+        cluster.loop.advance(70_000);
+
+        exported(3);
+
+        assertThat(startAfter(0)).isEqualTo(3);
+    }
+
+    /** Otherwise nobody learns that the table lacks them. */
+    @Test
+    void recordsThatATableWithoutProgressMissedStayAGapUntilAnotherTableBegins() {
+        fill(DELETE);
+        assertThat(startAfter(80_000)).isEqualTo(7);
+
+        exported(BoundedHold.UNKNOWN);
+        set(Map.of("retention.ms", "2"));
+        assertThat(cluster.replica(1).retention().tableHold().initialLogStart()).isZero();
+
+        set(Map.of("iceberg.table", "other"));
+        assertThat(cluster.replica(1).retention().tableHold().initialLogStart()).isEqualTo(7);
+    }
+
+    @Test
+    void compactionWhileTheModeWasOffIsAGapOnlyForATableThatExisted() {
+        fill(Map.of("cleanup.policy", "compact", "iceberg.mode", "off"));
+        assertThat(recordsAfterCompaction(1)).isEqualTo(2);
+
+        set(Map.of("iceberg.mode", "raw"));
+        exported(3);
+        assertThat(cluster.replica(1).retention().tableHold().initialCleanedOffset())
+                .isZero();
+
+        set(Map.of("iceberg.table", "new"));
+        exported(BoundedHold.UNKNOWN);
+        exported(3);
+        assertThat(cluster.replica(1).retention().tableHold().initialCleanedOffset())
+                .isEqualTo(6);
+    }
+
+    @Test
     void anotherTableStartsWithoutProgress() {
         fill(Map.of("retention.ms", "-1"));
         exported(7);
