@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,6 +47,17 @@ class AbortIndexTest {
                 assertListed(from, from + 1 + random.nextInt(20));
             }
         }
+    }
+
+    /** The follower gets that marker from the log, and would list its transaction twice. */
+    @Test
+    void aSnapshotListsNoFileWhoseMarkerItDoesNotCover() throws IOException {
+        disk.createDirectories(DIRECTORY);
+        index.recent().add(1, 39, 40, 39);
+        moveToAFile(41);
+
+        assertThat(index.filesBelow(40)).isEmpty();
+        assertThat(index.filesBelow(41)).hasSize(1);
     }
 
     private void moveToAFile(long committed) throws IOException {
