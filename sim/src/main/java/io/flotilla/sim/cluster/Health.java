@@ -47,6 +47,11 @@ public final class Health {
         return machine.isRunning() ? replica(machine, leader.replica().id()) : null;
     }
 
+    /** How often faults have cut the way between a broker and a leader. */
+    public int cuts(int broker, Leader leader) {
+        return network.cuts(cluster.broker(broker).host(), leader.broker().host());
+    }
+
     /** Whether a client's requests reach a broker that runs. Its disk and its peers may be in any state. */
     public boolean isReachable(SimBroker broker, SimClient client) {
         return !excuse(Excuse.ACTIVE_FAULT, !runs(broker) || !network.isClear(client.host(), broker.host()));

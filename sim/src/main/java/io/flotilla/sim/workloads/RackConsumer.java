@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer of one partition with {@code client.rack}. While the partition keeps one healthy leader, two rules hold, whatever happens to
  * the followers: the consumer gets each record within {@link #MAX_TRAIL_MS} of when the leader could serve it, and no follower sends it
- * back more than {@link #MAX_RETURNS} times within {@link #FLAP_WINDOW_MS}.
+ * back more than {@link #MAX_RETURNS} times within {@link #FLAP_WINDOW_MS}. Each new cut between that follower and the leader
+ * starts the count again.
  */
 @NullMarked
 public final class RackConsumer implements Workload {
@@ -29,8 +30,8 @@ public final class RackConsumer implements Workload {
     /** The leader could serve the offsets below {@code offset} at the virtual time {@code nanos}. */
     private record Servable(long offset, long nanos) {}
 
-    /** A follower sent the consumer back at the virtual time {@code nanos}. */
-    private record Return(Replica follower, long nanos) {}
+    /** A follower sent the consumer back at the virtual time {@code nanos}, after so many {@linkplain Health#cuts cuts}. */
+    private record Return(Replica follower, int cuts, long nanos) {}
 
     private final SimClient client;
     private final Health health;
@@ -124,14 +125,15 @@ public final class RackConsumer implements Workload {
     private void sentBack(int broker) {
         client.world().note("broker " + broker + " sends " + client.name() + " back to the leader");
         Replica follower = leader == null ? null : health.replicaOn(broker, leader);
-        if (follower == null || reader.readsCurrent()) {
+        if (leader == null || follower == null || reader.readsCurrent()) {
             return;
         }
         long now = client.world().now();
-        returns.add(new Return(follower, now));
+        int cuts = health.cuts(broker, leader);
+        returns.add(new Return(follower, cuts, now));
         returns.removeIf(earlier -> now - earlier.nanos() > FLAP_WINDOW_MS * SimWorld.MILLIS);
         long count = returns.stream()
-                .filter(each -> each.follower().equals(follower))
+                .filter(each -> each.follower().equals(follower) && each.cuts() == cuts)
                 .count();
         if (count > MAX_RETURNS) {
             fail("flaps: broker %d sent it back %d times within %d ms".formatted(broker, count, FLAP_WINDOW_MS));

@@ -40,6 +40,9 @@ public final class SimNetwork {
     /** By way: until when an end may wait on a connection or a dial that has failed. */
     private final Map<String, Long> disturbedUntil = new HashMap<>();
 
+    /** By way: how often a fault has blocked it, or broken one of its connections. */
+    private final Map<String, Integer> cuts = new HashMap<>();
+
     private final Set<SimConnection> connections = new LinkedHashSet<>();
     private long baseDelay = USUAL_DELAY;
     /** One frame in so many is late by up to {@link #lateness}. */
@@ -136,6 +139,7 @@ public final class SimNetwork {
     public void block(String from, String to) {
         hasHadFaults = true;
         blocked.add(from + ">" + to);
+        countCut(from, to);
     }
 
     /** Blocks only what a host sends on the connections that another one has dialed. */
@@ -186,6 +190,15 @@ public final class SimNetwork {
         disturbedUntil.merge(from + ">" + to, world.now() + nanos, Math::max);
     }
 
+    private void countCut(String from, String to) {
+        cuts.merge(from + ">" + to, 1, Integer::sum);
+    }
+
+    /** How often faults have cut the way between two hosts, in either direction. */
+    public int cuts(String one, String other) {
+        return cuts.getOrDefault(one + ">" + other, 0) + cuts.getOrDefault(other + ">" + one, 0);
+    }
+
     /** Breaks one connection, if there is one; both ends notice, each in its own time. */
     public void breakOne() {
         hasHadFaults = true;
@@ -199,6 +212,7 @@ public final class SimNetwork {
 
     private void breakDown(SimConnection connection, String why) {
         disturb(connection.host(), connection.other().host(), SimWorld.SECOND);
+        countCut(connection.host(), connection.other().host());
         for (SimConnection end : List.of(connection, connection.other())) {
             if (random.nextBoolean()) {
                 end.sever();
