@@ -115,7 +115,11 @@ final class TutorialTest {
             }
         }
         int sent = Files.readAllLines(home.resolve("data/sent.txt")).size();
-        assertThat(terminal).hasContent("Wrote " + sent + " records to numbers");
+        // The first line appears only because this test sets the variable.
+        assertThat(Files.readAllLines(terminal))
+                .containsExactly(
+                        "Using the cluster at " + bootstrap + ", from FLOTILLA_BOOTSTRAP",
+                        "Wrote " + sent + " records to numbers");
     }
 
     private void killLeader(Browser browser) throws IOException {
