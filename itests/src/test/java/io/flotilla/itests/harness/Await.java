@@ -25,7 +25,12 @@ public final class Await {
      * @throws AssertionError the assertion's own, when it still fails at the end
      */
     public static void untilAsserted(Assertion assertion) {
-        long deadline = System.nanoTime() + SOON.toNanos();
+        untilAsserted(SOON, assertion);
+    }
+
+    /** As {@link #untilAsserted(Assertion)}, for what takes longer than {@link #SOON}. */
+    public static void untilAsserted(Duration limit, Assertion assertion) {
+        long deadline = System.nanoTime() + limit.toNanos();
         while (true) {
             try {
                 assertion.check();

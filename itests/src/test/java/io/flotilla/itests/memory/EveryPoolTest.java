@@ -132,8 +132,12 @@ class EveryPoolTest {
             cluster.processes.startBroker(broker);
         }
         cluster.processes.awaitReady();
-        Await.until(Duration.ofMinutes(4), () -> "all state is loaded: " + stored, () -> count().includes(stored));
+        Await.untilAsserted(Duration.ofMinutes(4), this::assertAllLoaded);
         readEverything();
+    }
+
+    private void assertAllLoaded() {
+        assertThat(count()).matches(loaded -> loaded.includes(stored), "includes " + stored);
     }
 
     private void step(String name, Flood.Action action) throws Exception {
