@@ -68,7 +68,7 @@ class ConsoleScreenshotsTest {
     /** The queries that pages need, by path or by its first segment. */
     private static final Map<String, String> QUERIES = Map.of(
             "/group",
-            "?id=billing&to=start",
+            "?id=billing&to=start&topic=orders",
             "/transaction",
             "?id=checkout",
             "/client",

@@ -28,10 +28,11 @@ public final class Screenshots {
             addEventListener("securitypolicyviolation", e => testErrors.push("violates " + e.violatedDirective));
             """;
 
-    /** Waits for the layout, and finds a page, table or bar that scrolls sideways. */
+    /** Waits for the layout, and finds a visible page, table or bar that scrolls sideways. */
     private static final String FIND_PROBLEMS = """
             const done = arguments[0];
             requestAnimationFrame(() => requestAnimationFrame(() => done([...document.querySelectorAll("html, body *:not(input, textarea, select)")]
+              .filter(e => e.checkVisibility())
               .filter(e => e.scrollWidth > e.clientWidth + 1 && (e.matches("html") || /auto|scroll/.test(getComputedStyle(e).overflowX)))
               .map(e => `${e.localName}.${e.className} is ${e.scrollWidth - e.clientWidth} px too wide`)
               .concat(testErrors.splice(0)))));
