@@ -18,6 +18,8 @@ public final class NativeLibraries {
 
     /** Logs each library that does not load. Blocks. */
     public static void check(boolean usesTls) {
+        // Snappy's Java fallback expands a whole block on the heap, so one small batch could end the broker.
+        System.getProperties().putIfAbsent("org.xerial.snappy.purejava", "false");
         for (String failure : NativeCodecs.load()) {
             LOG.error("This broker refuses batches of one codec: {}. Set -Djava.io.tmpdir in FLOTILLA_OPTS", failure);
         }

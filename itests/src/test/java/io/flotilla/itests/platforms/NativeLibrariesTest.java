@@ -36,21 +36,19 @@ final class NativeLibrariesTest {
             assertThat(cluster.log(1)).contains("library of snappy", "library of zstd", "library of lz4");
             Command.Result health = new Cli(clients).run("cluster health");
             assertThat(health.exit()).isEqualTo(3);
-            assertThat(health.output()).contains("library of zstd");
-            assertZstdRefused(clients.plus("compression.type", "zstd"), ORDERS);
-            assertZstdRefused(clients, new TopicPartition("recompressed", 0));
-
-            // These two fall back to Java code.
-            for (String codec : new String[] {"snappy", "lz4"}) {
-                clients.plus("compression.type", codec).produce(ORDERS, codec);
+            assertThat(health.output()).contains("library of snappy", "library of zstd");
+            for (String codec : new String[] {"snappy", "zstd"}) {
+                assertRefused(clients.plus("compression.type", codec), ORDERS, codec);
             }
-            assertThat(Clients.values(clients.consumeAll("orders"))).containsExactly("snappy", "lz4");
+            assertRefused(clients, new TopicPartition("recompressed", 0), "zstd");
+            assertThat(clients.plus("compression.type", "lz4").produce(ORDERS, "taken"))
+                    .hasSize(1);
         }
     }
 
-    private static void assertZstdRefused(Clients clients, TopicPartition partition) {
+    private static void assertRefused(Clients clients, TopicPartition partition, String codec) {
         assertThatThrownBy(() -> clients.produce(partition, "refused"))
                 .hasCauseInstanceOf(UnsupportedCompressionTypeException.class)
-                .hasMessageContaining("the native library of zstd does not load");
+                .hasMessageContaining("the native library of " + codec + " does not load");
     }
 }
