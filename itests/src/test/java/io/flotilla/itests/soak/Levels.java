@@ -93,6 +93,8 @@ final class Levels {
         saveReport(HISTOGRAMS, holder, histogram);
         String nativeMemory = jcmd(pid, "VM.native_memory");
         saveReport(NATIVE_MEMORY, holder, nativeMemory);
+        // Each of glibc's arenas keeps the pages of its largest burst. A trim returns those, but not a leak's.
+        jcmd(pid, "System.trim_native_heap");
         String status = Files.readString(process.resolve("status"));
         double pooledHeapMib = cluster.metric(id, "jvm_pooled_heap_bytes") / MIB;
         double directMib = cluster.metric(id, "jvm_pooled_direct_bytes") / MIB;
