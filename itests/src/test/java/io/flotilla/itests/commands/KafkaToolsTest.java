@@ -347,7 +347,7 @@ final class KafkaToolsTest {
             Command features = tool(TOOLS + "FeatureCommand").and("--bootstrap-server", cluster.bootstrap());
             assertThat(features.and("describe").run().orFail().output().replaceAll(" +", " "))
                     .contains(
-                            "flotilla.version SupportedMinVersion: 1 SupportedMaxVersion: 8 FinalizedVersionLevel: 1 Epoch: 0")
+                            "flotilla.version SupportedMinVersion: 1 SupportedMaxVersion: 9 FinalizedVersionLevel: 1 Epoch: 0")
                     .containsPattern(
                             "metadata.version .* SupportedMaxVersion: 4.4-IV2 FinalizedVersionLevel: 4.3-IV0 ");
             assertThat(features.and("upgrade", "--feature", "flotilla.version=2")

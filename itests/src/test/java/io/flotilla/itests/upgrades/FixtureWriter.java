@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * released. From the root of the repository:
  *
  * <pre>
- * mvn verify -pl itests -am -Dtest=FixtureWriter -Dsurefire.failIfNoSpecifiedTests=false -Dflotilla.fixture=format-8
+ * mvn verify -pl itests -am -Dtest=FixtureWriter -Dsurefire.failIfNoSpecifiedTests=false -Dflotilla.fixture=format-9
  * </pre>
  *
  * <p>Unit tests keep the states that one broker does not reach; see {@link FixtureFiles#of}.
