@@ -74,12 +74,12 @@ public final class FailoverRewinds {
         UUID topicId = entry.newest().topicId();
         List<Long> starts = logStarts.getOrDefault(topicId, List.of());
         long start = entry.partition() < starts.size() ? starts.get(entry.partition()) : 0;
-        long offset = Math.max(start, entry.safe().offset());
+        SafeOffset resumed = entry.safe().movedTo(Math.max(start, entry.safe().offset()));
         return GroupRecords.offset(
                 groupId,
                 entry.topic(),
                 entry.partition(),
-                copied.copyOf(topicId, offset, entry.safe().metadata(), round));
+                copied.copyOf(topicId, resumed.offset(), resumed.metadata(), round));
     }
 
     private Stream<Entry> entries(String groupId, Set<UUID> topics) {

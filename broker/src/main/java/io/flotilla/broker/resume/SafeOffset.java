@@ -24,6 +24,11 @@ public record SafeOffset(long offset, String metadata) implements Progress<SafeO
         return includes(other) ? other : this;
     }
 
+    /** Returns another offset without the metadata: an application may count from the offset there, and would skip other records. */
+    public SafeOffset movedTo(long target) {
+        return target == offset ? this : new SafeOffset(target, "");
+    }
+
     public long heapBytes() {
         return OWN_BYTES + HeapSize.of(metadata);
     }

@@ -109,6 +109,15 @@ class CopiedOffsetsTest {
     }
 
     @Test
+    void anOffsetThatAFailoverRaisesToTheLogStartLosesItsMetadata() {
+        copyUnsafe(10, 20, 8);
+        rewind(20, 9);
+
+        assertThat(stored().offset()).isEqualTo(9);
+        assertThat(stored().metadata()).isEmpty();
+    }
+
+    @Test
     void aFailoverLeavesAGroupThatIsUsedHereAlone() {
         copyUnsafe(10, 20, 8);
         bed.stabilize(bed.client("orders"));

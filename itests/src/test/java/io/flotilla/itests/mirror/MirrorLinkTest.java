@@ -145,7 +145,7 @@ class MirrorLinkTest {
                     alter(request("old", MirrorAction.CREATE).topics(".*").groups(".*"));
             assertThat(created.topics()).containsExactly("orders", "taken");
             assertThat(created.warnings()).singleElement().asString().contains("Topic taken is not copied");
-            await("the offset, limited to the mirror's end", () -> new OffsetAndMetadata(1, "note")
+            await("the offset, limited to the mirror's end and so without its note", () -> new OffsetAndMetadata(1)
                     .equals(committed(here)));
             ConfigResource settings = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
             assertThat(Clients.get(here.describeConfigs(List.of(settings)).all())
@@ -160,7 +160,7 @@ class MirrorLinkTest {
             assertThat(alter(request("old", MirrorAction.PROMOTE)).topics()).containsExactly("orders");
             await("the promotion", () -> status().topics().get(0).stage() == MirrorStage.PROMOTED.code());
             assertThat(status().topics().get(0).partitionCount()).isEqualTo(2);
-            assertThat(committed(here).offset()).isEqualTo(2);
+            assertThat(committed(here)).isEqualTo(new OffsetAndMetadata(2, "note"));
             assertThat(produce(TARGET, Map.of())).isEqualTo(2);
 
             try (KafkaClient client = KafkaClient.connect(HostPort.parse(source.bootstrap), adminOfSource(), 30_000)) {

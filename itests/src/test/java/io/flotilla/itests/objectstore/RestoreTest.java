@@ -45,7 +45,7 @@ final class RestoreTest {
                 ProcessCluster fresh = start("fresh", Map.of())) {
             topic.create(lost);
             commit(lost, "billing", new OffsetAndMetadata(7, "a note"));
-            commit(lost, "ahead", new OffsetAndMetadata(1_000_000));
+            commit(lost, "ahead", new OffsetAndMetadata(1_000_000, "the next records are finished"));
             topic.write(lost, 0, 4 * LOCAL_BYTES);
             topic.trim(lost, 5);
             topic.awaitMostlyRemote(lost);
@@ -62,7 +62,7 @@ final class RestoreTest {
             assertThat(topic.write(fresh, 1, 1)).isZero();
             topic.assertReadByJava(fresh);
             assertThat(committed(fresh, "billing")).isEqualTo(new OffsetAndMetadata(7, "a note"));
-            assertThat(committed(fresh, "ahead").offset()).isEqualTo(end);
+            assertThat(committed(fresh, "ahead")).isEqualTo(new OffsetAndMetadata(end));
 
             commit(fresh, "billing", new OffsetAndMetadata(9));
             cli(fresh).out("group delete ahead");

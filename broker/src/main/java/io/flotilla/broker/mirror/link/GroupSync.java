@@ -245,11 +245,13 @@ final class GroupSync {
             return Optional.empty();
         }
         SavedOffsets.Offset saved = rewinds.get(new Place(group, mirror.topicId(), commit.partition()));
+        SafeOffset copied = new SafeOffset(commit.offset(), commit.metadata())
+                .movedTo(Math.min(commit.offset(), partition.copiedOffset()));
         return Optional.of(new CopyGroupOffsetsRequest.Offset(
                 mirror.topicId(),
                 commit.partition(),
-                Math.min(commit.offset(), partition.copiedOffset()),
-                commit.metadata(),
+                copied.offset(),
+                copied.metadata(),
                 drained.contains(commit.topic()),
                 saved == null || saved.rewind() == 0 ? SafeOffset.SAME : saved.offset() - saved.rewind(),
                 saved == null ? "" : saved.rewoundMetadata()));

@@ -16,6 +16,7 @@ import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.UnfinishedTransactions;
 import io.flotilla.broker.objectstore.undo.Loans;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.wire.format.FormatGate;
@@ -253,16 +254,18 @@ public final class TopicRestore {
     private Offset resume(SavedOffsets.Offset saved, Partition partition, boolean shared) {
         long newest = Math.min(saved.offset(), partition.endOffset());
         if (saved.rewind() == 0 || request.newestOffsets()) {
-            return new Offset(saved.group(), saved.partition(), newest, saved.metadata(), shared, 0, 0);
+            SafeOffset resumed = new SafeOffset(saved.offset(), saved.metadata()).movedTo(newest);
+            return new Offset(saved.group(), saved.partition(), newest, resumed.metadata(), shared, 0, 0);
         }
-        long safe = Math.min(saved.offset() - saved.rewind(), newest);
+        SafeOffset rewound = new SafeOffset(saved.offset() - saved.rewind(), saved.rewoundMetadata());
+        long safe = Math.min(rewound.offset(), newest);
         // Below the start, a consumer could reset to the end.
         long offset = Math.max(safe, partition.startOffset());
         return new Offset(
                 saved.group(),
                 saved.partition(),
                 offset,
-                saved.rewoundMetadata(),
+                rewound.movedTo(offset).metadata(),
                 shared,
                 Math.max(0, newest - offset),
                 offset - safe);

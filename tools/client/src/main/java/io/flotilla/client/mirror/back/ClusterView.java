@@ -37,7 +37,12 @@ final class ClusterView {
     private TopicDirectory directory = new TopicDirectory(List.of());
 
     /** A group's offset, with the text that its consumer keeps with it. */
-    record Commit(long offset, String metadata) {}
+    record Commit(long offset, String metadata) {
+        /** Returns another offset without the metadata, in which an application may name offsets or count from this one. */
+        Commit movedTo(long target) {
+            return target == offset ? this : new Commit(target, "");
+        }
+    }
 
     ClusterView(KafkaClient client, String name) {
         this.client = client;

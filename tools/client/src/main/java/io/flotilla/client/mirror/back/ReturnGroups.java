@@ -176,8 +176,7 @@ final class ReturnGroups {
         group.commits().forEach((id, commit) -> {
             catalog.find(id)
                     .filter(partition -> partition.isChecked && catalog.isOnKafka(id))
-                    .ifPresent(partition -> plan.put(
-                            id, new ClusterView.Commit(partition.kafkaOffset(commit.offset()), commit.metadata())));
+                    .ifPresent(partition -> plan.put(id, commit.movedTo(partition.kafkaOffset(commit.offset()))));
             // The link's copy of an offset is older than Kafka's own, and would undo a seek there.
             catalog.staying(id)
                     .filter(staying -> !group.isCopy() && (isSelected || staying.isMirror()))
