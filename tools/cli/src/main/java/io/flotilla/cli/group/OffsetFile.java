@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class OffsetFile {
     private static final String FORMAT = "each line must be TOPIC,PARTITION,OFFSET or GROUP,TOPIC,PARTITION,OFFSET";
+    private static final String NEW_OFFSET = "newoffset";
     private static final int MAX_BYTES = 64 << 20;
 
     /** The comma comes last, because it may also group digits. */
@@ -47,19 +48,28 @@ final class OffsetFile {
 
     /** The index of each column; the group's is -1 if there is none. */
     private record Layout(char delimiter, boolean hasHeader, int group, int topic, int partition, int offset) {
+        /** Throws {@link IllegalArgumentException} for a header in which two columns could hold the offsets. */
         static Optional<Layout> ofHeader(String line, char delimiter) {
             List<String> names = Cells.split(line.toLowerCase(Locale.ROOT), delimiter).stream()
-                    .map(name -> name.strip().replaceFirst("^(consumer|new)[ _-]?|[ _-]?(id|name)$", ""))
+                    .map(name -> name.replaceAll("\\P{Alnum}", "")
+                            .replaceFirst("^consumer|(id|name)$", "")
+                            .replaceFirst("^(targetoffset|offsetnew)$", NEW_OFFSET))
                     .toList();
-            return names.containsAll(List.of("topic", "partition", "offset"))
-                    ? Optional.of(new Layout(
-                            delimiter,
-                            true,
-                            names.indexOf("group"),
-                            names.indexOf("topic"),
-                            names.indexOf("partition"),
-                            names.indexOf("offset")))
-                    : Optional.empty();
+            // A dry run prints the group's current offset beside the new one.
+            String offset = names.contains(NEW_OFFSET) ? NEW_OFFSET : "offset";
+            if (!names.containsAll(List.of("topic", "partition", offset))) {
+                return Optional.empty();
+            }
+            if (names.indexOf(offset) != names.lastIndexOf(offset)) {
+                throw new IllegalArgumentException("two columns have offsets; name only the one to seek to NEW OFFSET");
+            }
+            return Optional.of(new Layout(
+                    delimiter,
+                    true,
+                    names.indexOf("group"),
+                    names.indexOf("topic"),
+                    names.indexOf("partition"),
+                    names.indexOf(offset)));
         }
 
         static Optional<Layout> ofRow(String line, char delimiter) {
@@ -135,9 +145,7 @@ final class OffsetFile {
             if (line.matches("[\\h,;|\"]*|\"?sep=.\"?")) {
                 continue;
             }
-            Optional<Layout> header = DELIMITERS.stream()
-                    .flatMap(each -> Layout.ofHeader(line, each).stream())
-                    .findFirst();
+            Optional<Layout> header = header(line, i);
             if (header.isPresent()) {
                 layout = header.get();
                 firstTitle = -1;
@@ -159,6 +167,16 @@ final class OffsetFile {
             throw failure(
                     firstTitle,
                     "'%.60s' is neither an offset nor above a header; %s".formatted(lines.get(firstTitle), FORMAT));
+        }
+    }
+
+    private Optional<Layout> header(String line, int index) {
+        try {
+            return DELIMITERS.stream()
+                    .flatMap(each -> Layout.ofHeader(line, each).stream())
+                    .findFirst();
+        } catch (IllegalArgumentException e) {
+            throw failure(index, String.valueOf(e.getMessage()));
         }
     }
 

@@ -33,6 +33,8 @@ class OffsetFileTest {
                 "sep=;\norders;0;1.234.567,00;;\norders;1;5,0;;\n",
                 "orders\t0\t1\u00a0234\u00a0567\rorders\t1\t5\r",
                 ",orders, 0, 1234567.0\n,orders, 1, 5\n,orders, 1, 5\n",
+                "TOPIC,PARTITION,OFFSET,NEW OFFSET\norders,0,9,1234567\norders,1,-,5\n",
+                "GROUP;TOPIC;PARTITION;NEW-OFFSET;OFFSET\nbilling;orders;0;1234567;9\nbilling;orders;1;5;9\n",
                 "Before the upgrade,,,\n\nOffset,Note,Topic,Partition\n1234567,\"a, b\",orders,0\n5,,orders,1\n"
             })
     void readsEveryClearSpelling(String text) throws IOException {
@@ -54,6 +56,8 @@ class OffsetFileTest {
             g,orders,0,1/,orders,1,1      | :2: the group is missing
             orders,0,1/orders,0,2         | :2: orders-0 has the offsets 1 and 2
             orders 0 1/orders,1,2         | :1: 'orders 0 1' is neither an offset
+            topic,partition,offset,Offset | :1: two columns have offsets
+            topic,partition,offset,newOffset/orders,0,9, | :2: the offset is missing
             topic,partition,offset        | has no offsets
             """)
     void refusesWhatIsUnclearAndNamesTheLine(String lines, String message) {
