@@ -239,6 +239,11 @@ final class GroupExplainer {
                 .collect(Collectors.toSet());
         List<Track> free = new ArrayList<>(readable);
         free.removeIf(track -> held.contains(track.partition()));
+        List<Track> unassigned = free.stream().filter(this::isUnassigned).toList();
+        if (!unassigned.isEmpty()) {
+            causes.add(unassigned(unassigned));
+            free.removeIf(this::isUnassigned);
+        }
         if (!conditions.throttles().isEmpty() && !free.stream().allMatch(Track::keepsUp)) {
             causes.add(throttled(conditions.throttles().get(0)));
         } else if (group.type() != GroupType.SHARE) {
@@ -294,6 +299,41 @@ final class GroupExplainer {
     /** A share group's lag includes the records that are in flight, or that wait for their delay. */
     private boolean hasReadyRecords(Track track) {
         return !Objects.equals(conditions.backlog().in(track.partition()).ready(), 0L);
+    }
+
+    /** Whether records waited in all samples, and none of the group's members had the partition. */
+    private boolean isUnassigned(Track track) {
+        return !group.members().isEmpty() && track.member().isEmpty() && track.standsStill();
+    }
+
+    private Cause unassigned(List<Track> tracks) {
+        TopicPartition first = tracks.get(0).partition();
+        CauseBuilder cause =
+                new CauseBuilder(Kind.UNASSIGNED).say(first + " is assigned to no member, so nobody reads it.");
+        if (tracks.size() > 1) {
+            cause.say("The same goes for " + Amounts.count(tracks.size() - 1, "more partition") + ".");
+        }
+        return cause.say(whyUnassigned(first.topic()))
+                .step("See the members", "group describe", group.id(), "--members")
+                .partition(first)
+                .build();
+    }
+
+    private String whyUnassigned(String topic) {
+        if (!group.state().equals("Stable")) {
+            return "The group is in state " + group.state() + ", and waits for a member to finish a rebalance.";
+        }
+        boolean readsTopic = group.partitions().stream()
+                .anyMatch(each -> each.partition().topic().equals(topic)
+                        && !each.members().isEmpty());
+        if (!readsTopic) {
+            return "No member has a partition of " + topic + ", so check their subscriptions and their rights.";
+        }
+        return group.type() == GroupType.CLASSIC
+                ? "A classic group finds an added partition only when its leader refreshes its metadata, by default"
+                        + " every 5 minutes (metadata.max.age.ms). Wait for that, or restart the members."
+                        + " If the partition is older, their assignor leaves it out."
+                : "The coordinator hands it out with a member's next heartbeat, once its last owner has given it up.";
     }
 
     private Cause blocked(BlockedQueue queue) {

@@ -22,6 +22,7 @@ public record GroupExplanation(
         NO_LEADER,
         REBALANCING,
         NO_MEMBERS,
+        UNASSIGNED,
         OPEN_TRANSACTION,
         THROTTLED,
         STUCK,

@@ -69,6 +69,22 @@ class GroupExplainerTest {
         return scene;
     }
 
+    @Test
+    void aPartitionWithoutAMemberIsNotCalledStuck() {
+        GroupExplanation explanation =
+                scene().healthy("a").still("", 100, 600, -600).explain();
+
+        assertThat(explanation.causes()).singleElement().satisfies(cause -> {
+            assertThat(cause.kind()).isEqualTo(Kind.UNASSIGNED);
+            assertThat(cause.text()).contains("orders-1 is assigned to no member", "metadata.max.age.ms");
+        });
+        assertThat(scene().healthy("a").still("a", 100, 600, -600).explain().causes())
+                .extracting(Cause::kind)
+                .containsExactly(Kind.STUCK);
+        assertThat(scene().healthy("a").still("", 0, 0, -600).explain().keepsUp())
+                .isTrue();
+    }
+
     private static Scene share(long ready) {
         return scene().flowing("a", 100, 10, 9_000, 90, 1, 0).with(scene -> {
             scene.type = GroupType.SHARE;
