@@ -1,5 +1,4 @@
 @import io.flotilla.client.groups.Group
-@import io.flotilla.client.groups.OffsetLoss
 @import io.flotilla.console.groups.PauseForm
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -13,7 +12,7 @@
     @else
       @template.ui.form(visit = visit, action = visit.link(), submit = "Pause group", danger = true, content = @`
         <p>The members keep running, but get no records until you resume the group.</p>
-        @template.ui.preview(visit = visit, preview = OffsetLoss.ofPause(model))
+        @template.ui.preview(visit = visit, preview = PauseForm.preview(visit, model))
       `)
     @endif
   </section>

@@ -102,6 +102,9 @@ final class Offsets {
                 continue;
             }
             results.add(ErrorCode.NONE);
+            if (Pauses.setsFirstOffsets(command) && pauses.hasOffset(command.groupId(), stored, each.partition())) {
+                continue;
+            }
             if (!mayBeSeek && pauses.ignores(command.groupId(), stored, each, idle, transactional)) {
                 continue;
             }
@@ -139,6 +142,9 @@ final class Offsets {
         GroupType type = ids.typeOf(command.groupId());
         if (type != null && !type.commitsOffsets()) {
             return ErrorCode.GROUP_ID_NOT_FOUND;
+        }
+        if (!transactional && Pauses.setsFirstOffsets(command)) {
+            return ErrorCode.NONE;
         }
         if (namesNoMember(command) && pauses.isComplete(command.groupId())) {
             // Older producers name no member, so a transactional commit is a late one, not a seek.

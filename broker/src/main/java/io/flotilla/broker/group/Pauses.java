@@ -9,6 +9,7 @@ import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
+import io.flotilla.wire.message.FirstOffsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +67,17 @@ final class Pauses {
         }
         Group group = groups.get(command.groupId());
         return group != null && ClassicPause.hasRevoked(group, command.member().memberId());
+    }
+
+    /** Returns whether the commit only asks for {@link FirstOffsets}. */
+    static boolean setsFirstOffsets(CommitCommand command) {
+        return command.generation() < 0
+                && FirstOffsets.MEMBER_ID.equals(command.member().memberId());
+    }
+
+    /** Returns whether the group has an offset in a partition, or an open transaction has one for it. */
+    boolean hasOffset(String groupId, OffsetTable table, TopicPartition partition) {
+        return stored(table, partition) != null || pending.contains(groupId, partition.topic(), partition.partition());
     }
 
     /** Returns whether an idle member's commit only repeats stored or superseded offsets. */

@@ -18,6 +18,7 @@ import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FirstOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,22 @@ class OffsetsTest {
         assertThat(found.get(1)).isNull();
         assertThat(found.get(2)).isEqualTo(new CommittedOffset(10, 5, "note", bed.loop.millis(), -1, topicId("t")));
         assertThat(bed.ask(GroupMachine::list)).containsExactly(new ListedGroup(GROUP, "", GroupState.EMPTY));
+    }
+
+    @Test
+    void firstOffsetsPassWhileThereAreMembersAndReplaceNone() {
+        commitAlone(offset("t", 0, 10, ""));
+        bed.stabilize(member);
+        List<OffsetToCommit> starts = List.of(offset("t", 0, 0, ""), offset("t", 1, 0, ""));
+        assertThat(commitAlone(starts.get(1))).containsOnly(ErrorCode.UNKNOWN_MEMBER_ID);
+
+        MemberIdentity first = new MemberIdentity(FirstOffsets.MEMBER_ID, null);
+        assertThat(bed.commit(new CommitCommand(GROUP, first, -1, -1, false, starts)))
+                .containsOnly(ErrorCode.NONE);
+        bed.failOver();
+
+        assertThat(committed("t", 0)).isEqualTo(10);
+        assertThat(committed("t", 1)).isZero();
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code group pause}, {@code group resume} and {@code group seek --live} on a real cluster. */
 @ExtendWith(SharedCluster.class)
@@ -161,19 +162,46 @@ final class GroupPauseTest {
         assertThat(cli.failure("group resume pause-mistyped")).contains("no group");
     }
 
-    @Test
     @Tag("ci")
-    void aLiveSeekWarnsOfOtherPartitionsWithoutAnOffset() {
-        String name = "pause-uncommitted";
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aGroupSkipsNothingInPartitionsWithoutAnOffset(String protocol) {
+        String name = "pause-idle-" + protocol;
         cli.out("topic create " + name + " -p 2");
-        cli.reading("a\n").out("produce " + name);
-        try (var consumer = clients.consumer(Map.of("group.id", name, "enable.auto.commit", false))) {
-            consumer.subscribe(List.of(name));
-            Clients.poll(consumer, 1);
-            assertThat(cli.run("group seek " + name + " --live --dry-run --to-end --partition 0 -t " + name)
-                            .errors())
-                    .contains("no offset in [" + name + "-1]");
+        try (PollingMember member = startAtEnd(name, protocol)) {
+            cli.out("group pause " + name);
+            cli.reading("a\n").out("produce --partition 0 " + name);
+            cli.reading("b\n").out("produce --partition 1 " + name);
+            cli.out("group resume " + name);
+            Await.untilAsserted(() -> assertThat(member.values()).containsExactlyInAnyOrder("a", "b"));
         }
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aLiveSeekNeedsYesToRestartAnotherPartitionAtOlderRecords(String protocol) {
+        String name = "pause-older-" + protocol;
+        cli.out("topic create " + name + " -p 2");
+        cli.reading("{\"value\":\"old\",\"timestamp\":%d}\n".formatted(System.currentTimeMillis() - 3_600_000))
+                .out("produce --json --partition 1 " + name);
+        try (PollingMember member = startAtEnd(name, protocol)) {
+            String seek = "group seek " + name + " --live --to-end --partition 0 -t " + name;
+            assertThat(cli.failure(seek)).contains("no offset in " + name + "-1", "--yes");
+            cli.out(seek + " --yes");
+            Await.untilAsserted(() -> assertThat(member.values()).containsExactly("old"));
+        }
+    }
+
+    /** Returns a member that never commits, once it has both partitions. */
+    private PollingMember startAtEnd(String name, String protocol) {
+        PollingMember member = PollingMember.of(
+                clients,
+                name,
+                name,
+                Map.of("group.protocol", protocol, "auto.offset.reset", "latest", "enable.auto.commit", false));
+        Await.until("it has its partitions", () -> member.assignment().size() == 2);
+        return member;
     }
 
     private void createWithRecords(String topic) {

@@ -143,15 +143,25 @@ class DeletingActionsTest {
                         "cluster config set log.cleanup.paused=true log.retention.ms=1d"),
                 new Action("group seek @ --to-end", "Group @ skips about 3 records of topic @"),
                 new Action("group seek @ --shift-by 2", "skips about 2 records"),
-                new Action("group seek @ --to-time 2999-01-01", "in the future"),
                 new Action(
                         "group seek @-share --to-end",
                         "skips about 4 records",
                         "group seek @-share --create share -t @ --to-start"),
                 new Action("group delete @", "about 3 records left to read"),
                 new Action("group delete-offsets @ -t @", "1 partition of topic @, where it has about 3 records left"),
-                new Action("group pause @-new", "has no offset in [@-0]"),
                 new Action("transaction abort @", "the open transaction of @ has written to 1 partition"));
+    }
+
+    /** A user is asked, and a script fails without {@code --yes}. */
+    static Stream<Action> refusing() {
+        return Stream.of(
+                new Action("group seek @ --to-time 2999-01-01", "in the future"),
+                new Action("group seek @ --to-time 1d", "skips about 1 record"),
+                new Action(
+                        "group seek --regex @-share --to-time 1d",
+                        "skips about 2 records",
+                        "group seek @-share --create share -t @ --to-start"),
+                new Action("group pause @-new", "has no offset in @-0"));
     }
 
     /** They change nothing without {@code --yes}. */
@@ -189,12 +199,16 @@ class DeletingActionsTest {
                         "id=@&topic=@",
                         "/group/delete-offsets?id=@&topic=@",
                         "about 3 records left to read"),
-                new Form("/group/pause", null, "/group/pause?id=@-new", "has no offset in [@-0]"),
+                new Form("/group/pause", null, "/group/pause?id=@-new", "has no offset in @-0"),
                 new Form("/transaction/abort", "id=@", "/transaction/abort?id=@", "the open transaction of @"));
     }
 
     static Stream<String> commandLines() {
-        return Stream.concat(Stream.concat(asking(), showing()).map(Action::line), Stream.of(CLEAN, FAILOVER));
+        return Stream.concat(
+                Stream.of(asking(), refusing(), showing())
+                        .flatMap(actions -> actions)
+                        .map(Action::line),
+                Stream.of(CLEAN, FAILOVER));
     }
 
     @BeforeAll
@@ -297,6 +311,25 @@ class DeletingActionsTest {
     }
 
     @ParameterizedTest
+    @MethodSource("refusing")
+    void aUserIsAskedAndAScriptNeedsYes(Action action) {
+        action.preparation.forEach(this::ok);
+        withClients(action.line, () -> {
+            String before = state();
+            List<String> questions = new ArrayList<>();
+            assertThat(atTerminal(action.line, questions, false).code).isOne();
+            assertThat(questions).singleElement().asString().contains(clusterId, fill(action.preview));
+            Run script = script(action.line);
+            assertThat(script.code).isOne();
+            assertThat(script.err).contains(fill(action.preview), "--yes");
+            assertThat(state()).isEqualTo(before);
+
+            ok(action.line + " --yes");
+            Await.until("the change shows", () -> !state().equals(before));
+        });
+    }
+
+    @ParameterizedTest
     @MethodSource("showing")
     void aCommandThatNeedsYesShowsItsPreviewWithAndWithoutIt(Action action) {
         action.preparation.forEach(this::ok);
@@ -336,6 +369,8 @@ class DeletingActionsTest {
                 "cluster config set log.cleanup.paused=true",
                 "cluster config unset log.retention.ms",
                 "group seek @ --to-start",
+                "group seek @ --to-time 9d",
+                "group seek @ --to-time 1d --backward-only",
                 "group seek @-2 --create consumer -t @ --to-end"
             })
     void theNearestHarmlessActionIsNotAskedAbout(String line) {

@@ -16,8 +16,10 @@ import java.util.Objects;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -94,11 +96,16 @@ class SeekBackwardTest {
     }
 
     @Test
-    void aForwardSeekOfSeveralGroupsWarnsOfEach() {
+    void aSeekByTimeMovesNoGroupIfOneWouldSkipRecords() {
         create("@-ahead", "consumer", 9);
         create("@-behind", "consumer", 2);
 
-        assertThat(succeeds("group seek @-ahead @-behind --to-time 1h --json")).contains("\"group\"");
+        assertThat(run("group seek @-ahead @-behind --to-time 1h")).isOne();
+        assertThat(cli.err()).contains("--backward-only", "--yes");
+        assertThat(offsets("@-ahead")).containsExactly(9L);
+
+        assertThat(succeeds("group seek @-ahead @-behind --to-time 1h --yes --json"))
+                .contains("\"group\"");
 
         assertThat(cli.err()).contains("-behind skips about 3 records").doesNotContain("-ahead");
         assertThat(offsets("@-behind")).containsExactly(5L);
@@ -154,6 +161,37 @@ class SeekBackwardTest {
 
         assertThat(offsets("@-ahead")).containsExactly(5L);
         assertThat(offsets("@-behind")).containsExactly(2L);
+    }
+
+    @Test
+    void aPatternLeavesOutTheGroupsOfRedrives() {
+        create("@", "share", 9);
+        create("@.flotilla-redrive", "consumer", 9);
+
+        succeeds("group seek --regex @.*" + BACK);
+
+        assertThat(offsets("@")).containsExactly(5L);
+        assertThat(offsets("@.flotilla-redrive")).containsExactly(9L);
+        assertThat(succeeds("group export --regex @.*")).doesNotContain("flotilla-redrive");
+        succeeds("group seek @.flotilla-redrive" + BACK);
+        assertThat(offsets("@.flotilla-redrive")).containsExactly(5L);
+    }
+
+    @Test
+    void aSeekSaysThatItDiscardsMetadata() {
+        TopicPartition partition = new TopicPartition(name, 0);
+        try (var consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", fixture.bootstrap(), "group.id", name),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(9, "the next is finished")));
+        }
+
+        succeeds("group seek @" + BACK);
+        assertThat(cli.err()).contains("discards the metadata");
+
+        succeeds("group seek @ --to-start");
+        assertThat(cli.err()).isEmpty();
     }
 
     @Test

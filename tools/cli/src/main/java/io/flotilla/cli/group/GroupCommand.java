@@ -2,7 +2,6 @@ package io.flotilla.cli.group;
 
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
-import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
@@ -14,7 +13,6 @@ import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
-import io.flotilla.client.groups.OffsetLoss;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -42,6 +40,9 @@ import picocli.CommandLine.Spec;
             GroupSeekCommand.class
         })
 public final class GroupCommand implements Runnable {
+    static final String OLDER_RECORDS =
+            "the group lacks offsets in partitions with older records; wait until it commits there, or add --yes";
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -150,18 +151,20 @@ public final class GroupCommand implements Runnable {
             @Mixin BootstrapOption cluster,
             @Parameters(paramLabel = "GROUP", description = "Its id.") String id,
             @Mixin PauseWaitOption waitOption,
-            @Option(names = "--yes", description = Confirmation.HELP) boolean yes) {
+            @Option(
+                            names = "--yes",
+                            description = "Agree that the group restarts at the oldest record where it has no offset.")
+                    boolean yes) {
         GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
-            Group before = new Groups(client).describe(id);
-            cluster.confirmation(client).require(OffsetLoss.ofPause(before), yes);
             GroupPause pause = new GroupPause(client, id);
+            Group before = yes ? new Groups(client).describe(id) : pause.awaitFirstCommit();
+            cluster.confirmation(client).requireConsent(pause.preview(before), yes, OLDER_RECORDS);
             pause.start();
             pause.await(wait);
             Group after = new Groups(client).describe(id);
             out().println("Paused group " + id);
             GroupPause.caution(after).ifPresent(out()::println);
-            after.missingOffsets(before.partitions()).ifPresent(out()::println);
         }
     }
 

@@ -67,7 +67,7 @@ final class GroupSeekCommand implements Runnable {
     @Option(
             names = "--regex",
             description =
-                    "Each GROUP is a regular expression for whole ids. A match moves only in partitions that it reads.")
+                    "Each GROUP is a regular expression for whole ids. A match moves only in partitions that it reads. The groups of redrives never match.")
     private boolean regex;
 
     @Option(names = "--to-start", description = "To the oldest record.")
@@ -125,7 +125,7 @@ final class GroupSeekCommand implements Runnable {
     @Mixin
     private PauseWaitOption waitOption;
 
-    @Option(names = "--yes", description = Confirmation.HELP)
+    @Option(names = "--yes", description = Confirmation.HELP + " A script needs it to skip records with --to-time.")
     private boolean yes;
 
     @Option(names = "--dry-run", description = "Show the new offsets, and change nothing.")
@@ -168,9 +168,10 @@ final class GroupSeekCommand implements Runnable {
             for (Group group : regex ? matches(client, patterns) : named(client)) {
                 seeks.put(group.id(), plan(client, group, saved));
             }
-            Preview preview = Preview.all(
-                    seeks.values().stream().map(seek -> seek.preview(live)).toList());
-            cluster.confirmation(client).require(preview.withTime(position(), TimeArgument.LOCAL), yes || dryRun);
+            Preview preview = Preview.all(seeks.values().stream()
+                    .map(seek -> seek.preview(pauses(seek)))
+                    .toList());
+            confirm(cluster.confirmation(client), preview.withTime(position(), TimeArgument.LOCAL));
             List<Seek> done = new ArrayList<>();
             try {
                 Bulk.forEach(spec, "groups", List.copyOf(seeks.keySet()), id -> {
@@ -181,6 +182,27 @@ final class GroupSeekCommand implements Runnable {
                 print(done);
             }
         }
+    }
+
+    private void confirm(Confirmation confirmation, Preview preview) {
+        boolean agreed = yes || dryRun;
+        if (time != null && preview.loses(Preview.Loss.Kind.UNREAD_RECORDS)) {
+            confirmation.requireConsent(
+                    preview,
+                    agreed,
+                    "the seek would skip unread records; add --backward-only to keep them, or --yes to skip them");
+        } else if (preview.loses(Preview.Loss.Kind.OLDER_RECORDS)) {
+            confirmation.requireConsent(preview, agreed, GroupCommand.OLDER_RECORDS);
+        } else {
+            confirmation.require(preview, agreed);
+        }
+    }
+
+    /** A pattern also matches groups that cannot pause, so it pauses only those with members. */
+    private boolean pauses(Seek seek) {
+        return live
+                && !(regex && seek.group().members().isEmpty())
+                && !(backwardOnly && seek.steps().isEmpty());
     }
 
     private List<Group> named(KafkaClient client) {
@@ -305,8 +327,7 @@ final class GroupSeekCommand implements Runnable {
         if (backwardOnly && seek.steps().isEmpty()) {
             return seek;
         }
-        // A pattern also matches groups that cannot pause, so it pauses only those with members.
-        if (live ? regex && isEmpty : isEmpty || pause.describe().isEmpty()) {
+        if (!pauses(seek) && (isEmpty || pause.describe().isEmpty())) {
             seek.apply();
             return seek;
         }

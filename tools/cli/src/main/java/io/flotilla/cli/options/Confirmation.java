@@ -46,6 +46,20 @@ public final class Confirmation {
         }
     }
 
+    /**
+     * Like {@link #require}, but a script fails without {@code --yes}: for a loss that the command's words do not ask for.
+     *
+     * @param refusal the script's error, which says how to go on
+     */
+    public void requireConsent(Preview preview, boolean yes, String refusal) {
+        Environment environment = Environment.of(command);
+        if (!yes && !preview.isHarmless() && (environment.isScript() || environment.user() == null)) {
+            warn(preview);
+            throw new CommandException("nothing was changed: " + refusal);
+        }
+        require(preview, yes);
+    }
+
     /** Only warns: for a dry run, and for a command that changes nothing without {@code --yes}. */
     public void warn(Preview preview) {
         if (!preview.isHarmless()) {

@@ -52,6 +52,20 @@ public record CommittedOffsets(KafkaClient client, int coordinator, boolean stab
         return offsets;
     }
 
+    /** Returns the partitions in which a group has committed metadata with its offset. */
+    Set<TopicPartition> withMetadata(String group, TopicDirectory directory) {
+        OffsetFetchResponse.Group answer = fetch(List.of(group), null).get(0);
+        client.check(
+                answer.errorCode(), "reading the offsets of group " + group, null, Operation.DESCRIBE.onGroup(group));
+        return answer.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(each ->
+                                !Objects.requireNonNullElse(each.metadata(), "").isEmpty())
+                        .map(each -> new TopicPartition(
+                                directory.name(topic.name(), topic.topicId()), each.partitionIndex())))
+                .collect(Collectors.toSet());
+    }
+
     /** Returns the topics in which each group has offsets, by its id. Works with Kafka 2 as well. */
     public Map<String, Set<String>> topics(List<String> groups, TopicDirectory directory) {
         Map<String, Set<String>> topics = new HashMap<>();

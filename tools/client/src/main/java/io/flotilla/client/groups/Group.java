@@ -3,9 +3,6 @@ package io.flotilla.client.groups;
 import io.flotilla.client.TopicPartition;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -116,20 +113,6 @@ public record Group(
                 .filter(Progress::isClaimed)
                 .map(Progress::partition)
                 .toList();
-    }
-
-    /** Returns a warning if the group lacks offsets in some of these partitions, so that its members may skip records after a pause. */
-    public Optional<String> missingOffsets(List<Progress> assigned) {
-        Set<TopicPartition> missing = new TreeSet<>();
-        assigned.stream().filter(Progress::isClaimed).forEach(progress -> missing.add(progress.partition()));
-        partitions.stream()
-                .filter(progress -> progress.offset() != null)
-                .forEach(progress -> missing.remove(progress.partition()));
-        return missing.isEmpty() || type == GroupType.SHARE
-                ? Optional.empty()
-                : Optional.of(
-                        "The group has no offset in " + missing
-                                + ". With auto.offset.reset=latest, it skips what arrives there during a pause, unless you seek those partitions before you resume.");
     }
 
     /** The topics of its partitions, in order. */

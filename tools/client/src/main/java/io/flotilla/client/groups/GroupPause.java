@@ -5,6 +5,7 @@ import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -32,8 +34,14 @@ public final class GroupPause {
 
     private static final Duration REJOIN_GRACE = Duration.ofSeconds(30);
 
+    /** Clients commit every 5 seconds by default. */
+    private static final Duration FIRST_COMMIT_GRACE = Duration.ofSeconds(7);
+
     private final KafkaClient client;
     private final String id;
+
+    /** Null until this object starts a pause. */
+    private @Nullable UncommittedPartitions uncommitted;
 
     /**
      * How to wait for the members.
@@ -87,10 +95,46 @@ public final class GroupPause {
         }
     }
 
-    /** Starts a pause that lasts until {@link #resume}. */
+    /** Describes the group. If its members have never committed and a pause would repeat records, gives them time to commit. */
+    public Group awaitFirstCommit() {
+        long start = System.nanoTime();
+        while (true) {
+            Group group = new Groups(client).describe(id);
+            if (group.members().isEmpty()
+                    || group.partitions().stream().anyMatch(progress -> progress.offset() != null)
+                    || preview(group).isHarmless()
+                    || System.nanoTime() - start > FIRST_COMMIT_GRACE.toNanos()) {
+                return group;
+            }
+            KafkaClient.pause(POLL_MS);
+        }
+    }
+
+    /** Previews the older records that the group gets after a pause, in partitions where it has no offset. */
+    public Preview preview(Group group) {
+        return preview(group, Set.of());
+    }
+
+    /** Like {@link #preview(Group)}, without the partitions that a seek moves. */
+    Preview preview(Group group, Set<TopicPartition> moved) {
+        DescribeGroupPauseResponse status = client.retrying(this::ask);
+        return status.paused() || !status.obstacle().isEmpty()
+                ? Preview.HARMLESS
+                : new UncommittedPartitions(client, group).preview(moved);
+    }
+
+    /** Starts a pause that lasts until {@link #resume}. First gives the group an offset wherever it has none. */
     public void start() {
-        pausableStatus();
+        commitMissingOffsets(pausableStatus());
         set(PAUSED, "true");
+    }
+
+    /** Comes before the pause, so that the group also skips nothing if this process dies or gives up. */
+    private void commitMissingOffsets(DescribeGroupPauseResponse status) {
+        if (!status.paused()) {
+            uncommitted = new UncommittedPartitions(client, new Groups(client).describe(id));
+            uncommitted.commitStarts();
+        }
     }
 
     /** Ends the pause, also that of an interrupted seek. Returns whether there was one. The group need not exist. */
@@ -120,6 +164,10 @@ public final class GroupPause {
                     ? awaitedByLeaders(group)
                     : awaitedByCoordinator(status).or(dropouts::awaited);
             if (awaited.isEmpty()) {
+                if (uncommitted != null) {
+                    // A transaction that held a partition's only offset may have aborted.
+                    uncommitted.commitStarts();
+                }
                 return;
             }
             if (System.nanoTime() - start > wait.limit().toNanos()) {
@@ -136,10 +184,11 @@ public final class GroupPause {
     /** Makes a change while no member reads. The pause is a lease, so it ends even if this process dies. */
     <T> T during(Wait wait, Supplier<T> change) {
         DescribeGroupPauseResponse before = pausableStatus();
+        commitMissingOffsets(before);
         try (Lease lease = new Lease()) {
             lease.renew(before);
             while (true) {
-                await(wait, lease::renew, "its offsets are unchanged");
+                await(wait, lease::renew, "its committed offsets are unchanged");
                 try {
                     return change.get();
                 } catch (ClientException e) {

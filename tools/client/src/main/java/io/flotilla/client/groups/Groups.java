@@ -14,6 +14,7 @@ import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.wire.message.ListIdleGroupsResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.RedriveGroups;
 import io.flotilla.wire.message.ReturnProgress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -231,8 +232,8 @@ public final class Groups {
     public List<Group> matching(Predicate<String> test) {
         return list().stream()
                 .map(Listed::id)
-                // `mirror return` records there what it wrote, and no application reads with it.
-                .filter(id -> !ReturnProgress.isKeptIn(id) && test.test(id))
+                // `mirror return` and redrives record there what they sent, and no application reads with those.
+                .filter(id -> !ReturnProgress.isKeptIn(id) && !RedriveGroups.includes(id) && test.test(id))
                 .flatMap(id -> find(id).stream())
                 .toList();
     }

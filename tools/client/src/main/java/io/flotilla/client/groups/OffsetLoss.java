@@ -8,7 +8,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Previews the deletion and the pause of groups, after which they may skip records. {@link Seek} previews itself. */
+/** Previews the deletion of groups, after which they may skip records. {@link Seek} and {@link GroupPause} preview themselves. */
 @NullMarked
 public final class OffsetLoss {
     /** Describing a group takes several requests. */
@@ -56,10 +56,5 @@ public final class OffsetLoss {
     private static Preview deletion(String loss) {
         return Preview.of(loss)
                 .withNote("Members that join later start as a new group, and so skip or repeat records.");
-    }
-
-    /** Harmless if the group has an offset in each of its partitions. */
-    public static Preview ofPause(Group group) {
-        return group.missingOffsets(group.partitions()).map(Preview::of).orElse(Preview.HARMLESS);
     }
 }

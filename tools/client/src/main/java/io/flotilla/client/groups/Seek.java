@@ -1,5 +1,6 @@
 package io.flotilla.client.groups;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -141,7 +143,7 @@ public final class Seek {
     }
 
     /**
-     * Previews the records that the group skips. Reading records again is harmless, and so is a new group's first offset.
+     * Previews the records that the group skips, and the metadata that it loses. Reading records again is harmless, and so is a new group's first offset.
      *
      * @param live whether the seek pauses the members
      */
@@ -150,10 +152,12 @@ public final class Seek {
         SortedMap<String, Long> skipped = new TreeMap<>();
         SortedSet<String> uncommitted = new TreeSet<>();
         boolean isNew = group.protocol().isEmpty() && group.partitions().isEmpty();
+        Map<TopicPartition, Long> firstUnread = firstUnread();
         for (Step step : isNew ? List.<Step>of() : steps()) {
             Long offset = step.offset();
             // Without a commit, the group may have yet to process the partition's first record.
-            long next = Math.max(offset == null ? 0 : offset, starts.getOrDefault(step.partition(), 0L));
+            long next =
+                    Math.max(firstUnread.getOrDefault(step.partition(), 0L), starts.getOrDefault(step.partition(), 0L));
             if (next < step.newOffset()) {
                 skipped.merge(step.partition().topic(), step.newOffset() - next, Long::sum);
                 if (offset == null) {
@@ -162,20 +166,45 @@ public final class Seek {
             }
         }
         List<Preview> parts = new ArrayList<>();
-        skipped.forEach((topic, records) ->
-                parts.add(Preview.of("Group " + group.id() + (uncommitted.contains(topic) ? " may skip " : " skips ")
+        skipped.forEach((topic, records) -> parts.add(Preview.of(
+                Preview.Loss.Kind.UNREAD_RECORDS,
+                "Group " + group.id() + (uncommitted.contains(topic) ? " may skip " : " skips ")
                         + Preview.records(records) + " of topic " + topic + ".")));
+        parts.add(discardedMetadata());
         if (live) {
-            missingOffsets().map(Preview::of).ifPresent(parts::add);
+            parts.add(new GroupPause(client, group.id()).preview(group, targets.keySet()));
         }
         return Preview.all(parts);
     }
 
-    /** Returns a warning if the pause of {@link #applyLive} may skip records in partitions that this seek does not move. */
-    private Optional<String> missingOffsets() {
-        return group.missingOffsets(group.partitions().stream()
-                .filter(progress -> !targets.containsKey(progress.partition()))
-                .toList());
+    /** In the partitions with an offset. The markers and aborted records that follow it are nothing to read. */
+    private Map<TopicPartition, Long> firstUnread() {
+        Map<TopicPartition, Long> first = new HashMap<>();
+        for (Group.Progress progress : group.partitions()) {
+            Long offset = progress.offset();
+            if (offset != null) {
+                first.put(progress.partition(), Objects.requireNonNullElse(progress.firstUnread(), offset));
+            }
+        }
+        return first;
+    }
+
+    private Preview discardedMetadata() {
+        if (group.type() == GroupType.SHARE || group.partitions().isEmpty() || targets.isEmpty()) {
+            return Preview.HARMLESS;
+        }
+        long partitions = client
+                .retrying(() -> new CommittedOffsets(client, client.coordinator(group.id()))
+                        .withMetadata(
+                                group.id(),
+                                new TopicDirectory(client.metadata(null, false).topics())))
+                .stream()
+                .filter(partition -> targets.containsKey(partition))
+                .count();
+        return partitions == 0
+                ? Preview.HARMLESS
+                : Preview.of("The seek discards the metadata that group " + group.id()
+                        + " committed with its offsets in " + Amounts.count(partitions, "partition") + ".");
     }
 
     /** Returns what a seek of running members cannot confirm. A share group's members have no position of their own. */

@@ -31,6 +31,10 @@ public record Preview(List<String> alarms, List<Loss> losses, List<String> notes
         public enum Kind {
             /** Retention deletes records as soon as the change applies, or may where they could not be counted. */
             EXPIRED_RECORDS,
+            /** A group moves past records that it has not read, or may not have. */
+            UNREAD_RECORDS,
+            /** A group gets records from before it began to read. */
+            OLDER_RECORDS,
             OTHER
         }
     }

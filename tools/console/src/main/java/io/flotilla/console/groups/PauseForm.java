@@ -3,6 +3,7 @@ package io.flotilla.console.groups;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupPause;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -21,6 +22,11 @@ public final class PauseForm {
     /** Returns a sentence about the group's pause, if it has one. */
     public static Optional<String> status(Visit visit, Group group) {
         return new GroupPause(visit.client(), group.id()).describe(group);
+    }
+
+    /** Returns the older records that the group gets after a pause. */
+    public static Preview preview(Visit visit, Group group) {
+        return new GroupPause(visit.client(), group.id()).preview(group);
     }
 
     private static Response pause(Visit visit) {
