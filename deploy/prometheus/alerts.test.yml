@@ -26,6 +26,7 @@ tests:
       - {series: 'flotilla_clock_disagrees{job="flotilla",instance="b1"}', values: 1+0x40}
       - {series: 'flotilla_clock_disagrees{job="flotilla",instance="b2"}', values: 1+0x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
+      - {series: 'flotilla_reader_lag_seconds{job="flotilla",instance="b1",topic="orders",regular="true"}', values: 0+60x40}
       - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="billing"}', values: 0+1x40}
       - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
@@ -80,6 +81,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b1",reason="clock_skew"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b2"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaReaderLag",severity="warning",job="flotilla",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaGroupNeverSettles",severity="warning",job="flotilla",group="billing"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaRecordsExpiredUnread",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}
@@ -199,6 +201,18 @@ tests:
         eval_time: 2h
         exp_samples:
           - {value: 1, labels: '{alertname="FlotillaGroupNeverSettles",group="looping"}'}
+
+  - name: a stopped job keeps its alert while the metadata's leadership moves, and a brief reader raises none
+    interval: 1m
+    input_series:
+      - {series: 'flotilla_reader_lag_seconds{job="flotilla",instance="b1",topic="job",regular="true"}', values: 0+60x30 stale}
+      - {series: 'flotilla_reader_lag_seconds{job="flotilla",instance="b2",topic="job",regular="true"}', values: _x32 1920+60x10}
+      - {series: 'flotilla_reader_lag_seconds{job="flotilla",instance="b1",topic="peeked",regular="false"}', values: 0+60x40}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 33m
+        exp_samples:
+          - {value: 1, labels: '{alertname="FlotillaReaderLag",topic="job"}'}
 
   - name: consumers that commit rarely or run every ten minutes do not lag, but a stuck one does
     interval: 1m

@@ -154,6 +154,15 @@ groups:
           summary: A group is more than 10 minutes behind
           description: "flotilla group explain names the cause. Delete the group if it is abandoned."
 
+      - alert: FlotillaReaderLag
+        # Brokers report a reader for a day after its last fetch. The series moves with the metadata's leadership, and the range bridges that.
+        expr: max by (job, topic, user) (last_over_time(flotilla_reader_lag_seconds{regular="true"}[2m])) > 600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A reader without a group is more than 10 minutes behind
+          description: "flotilla topic explain names the reader. If it has stopped for good, the alert ends a day after its last fetch."
+
       - alert: FlotillaGroupNeverSettles
         # This counter ignores periodic jobs, and the old members that a deployment replaces. A second deployment soon after ends within the 30 minutes.
         expr: sum by (job, group) (increase(flotilla_group_repeated_rebalances_total[15m])) > 0

@@ -30,3 +30,11 @@ response
     rack            string tag 0  # a reader's client.rack; empty without one, and from older releases
     crossRack       bool   tag 1  # the reader has a rack, and this broker is not in it
   brokerRacks  []string tag 0     # of all registered brokers
+  readerLags   []ReaderLag tag 1  # the cluster's readers without a group; only the metadata leader lists them, and none up to 0.8.0
+    user        string
+    client      string            # without a login, the client id without UUIDs and numbers; otherwise empty
+    regular     bool              # it has fetched in ten different minutes
+    idleMs      int64             # since its last fetch
+    partitions  int32             # that it has fetched in the last day
+    records     int64             # that it has yet to fetch in those
+    seconds     int64             # the age of the oldest one

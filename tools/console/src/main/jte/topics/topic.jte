@@ -92,5 +92,8 @@
       @template.ui.missing(what = "the groups", part = model.readers())
       @if(!model.readers().isMissing())@template.topics.readers(readers = model.readers().get())@endif
     </section>
+    @if(!model.usage().isMissing() && !model.usage().get().groupless().isEmpty())
+      @template.topics.groupless(readers = model.usage().get().groupless())
+    @endif
   </div>
 `)

@@ -173,14 +173,16 @@ public final class Broker {
         all.add(mirrors);
         all.add(new MirrorVerifyComponent(parts));
         all.add(new StateLogComponent());
-        all.add(new TelemetryComponent(parts));
         Tables tables = new Tables(
                 config,
                 environment.clock(),
                 environment.scheduler().blocking(),
                 parts.metadata()::image,
                 parts.replicas());
-        all.add(new MetricsComponent(parts, groups, commits, share.partitions(), mirrors.series(), tables, expired));
+        MetricsComponent metrics =
+                new MetricsComponent(parts, groups, commits, share.partitions(), mirrors.series(), tables, expired);
+        all.add(new TelemetryComponent(parts, metrics.grouplessLag()));
+        all.add(metrics);
         all.addAll(optional.create(parts, authentication.authenticators(), tables));
         all.add(listener);
         return all;

@@ -39,6 +39,9 @@ public final class ConnectionUsage {
     /** The metric for {@link #rack}. Null until the first Fetch, so a share consumer, which cannot use a rack, does not count. */
     private @Nullable LongConsumer rackBytes;
 
+    /** Null until the first position. */
+    private @Nullable Application application;
+
     private boolean retired;
     private UserTraffic.@Nullable Totals totals;
     private @Nullable QuotaPause writerPause;
@@ -126,6 +129,23 @@ public final class ConnectionUsage {
             if (rackBytes != null && bytes > 0) {
                 rackBytes.accept(bytes);
             }
+        }
+    }
+
+    /** Notes the offset at which a Fetch leaves the reader. */
+    public void readUpTo(UUID topicId, int partition, long nextOffset, long nowNanos) {
+        if (broker == null) {
+            return;
+        }
+        if (application == null) {
+            application = Application.of(principal.name(), clientId);
+        }
+        if (!application.isAuxiliary()) {
+            UsageCounters counters = counters(broker, topicId, false, nowNanos);
+            if (counters.positionsKey == null) {
+                counters.positionsKey = new FetchPositions.Key(application, topicId);
+            }
+            broker.positions().fetched(counters.positionsKey, partition, nextOffset, nowNanos);
         }
     }
 

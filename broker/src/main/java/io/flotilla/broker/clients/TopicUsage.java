@@ -29,6 +29,7 @@ public final class TopicUsage {
     private final Predicate<UUID> topicExists;
     private final UserTraffic users;
     private final RackTraffic racks;
+    private final FetchPositions positions;
     private final AtomicInteger openCounters = new AtomicInteger();
 
     /** Runs everything that uses the two fields below, so that an answer finds each counter in exactly one of them. */
@@ -44,6 +45,15 @@ public final class TopicUsage {
         this.topicExists = topicExists;
         this.users = users;
         this.racks = racks;
+        this.positions = new FetchPositions(clock, topicExists);
+    }
+
+    public FetchPositions positions() {
+        return positions;
+    }
+
+    long nanoTime() {
+        return clock.nanoTime();
     }
 
     public UserTraffic users() {

@@ -24,6 +24,9 @@ final class UsageCounters {
     /** Set only in the sums of an answer. */
     boolean connected;
 
+    /** Null until the first fetch of an open connection that has a position. */
+    FetchPositions.@Nullable Key positionsKey;
+
     private long firstNanos;
     private long lastNanos;
     private long connections;

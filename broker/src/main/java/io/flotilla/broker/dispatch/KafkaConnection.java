@@ -2,6 +2,7 @@ package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.clients.ConnectedClient;
 import io.flotilla.broker.clients.ConnectionUsage;
+import io.flotilla.broker.clients.GroupUse;
 import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
@@ -68,6 +69,8 @@ final class KafkaConnection implements ConnectionHandler {
     private String clientAddress;
     private ConnectedClient client;
     /** Of the last produce or fetch. */
+    private final GroupUse groupUse = new GroupUse();
+
     private ConnectionUsage usage = ConnectionUsage.NONE;
 
     private boolean listed;
@@ -244,6 +247,7 @@ final class KafkaConnection implements ConnectionHandler {
 
     /** A produce or fetch counts toward its topics' usage from here until it is answered. */
     private RequestContext context(Exchange exchange, RequestHeader header, boolean large, long waitedNanos) {
+        groupUse.requested(dispatcher.usage(), exchange.route().api(), principal, header.clientId());
         if (exchange.isProduce() || exchange.isFetch()) {
             usage = usage.started(dispatcher.usage(), principal, header.clientId(), clientAddress);
             exchange.countIn(usage);

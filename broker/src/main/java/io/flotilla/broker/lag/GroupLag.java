@@ -15,16 +15,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The lag of the groups that this broker coordinates. Measures on one loop; any thread may read the last result. */
 public final class GroupLag implements SeriesSource {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupLag.class);
-
-    /** However often anybody scrapes, measurements start at least this far apart. */
-    private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
-
     /** A lag has two series, so groups without members get a tenth of a scrape ahead of the topics. */
     private static final int SERIES_PER_RECENT_LAG = 20;
 
@@ -43,13 +36,11 @@ public final class GroupLag implements SeriesSource {
 
     private final CommitReader reader;
     private final LagProbe probe;
-    private final EventLoop loop;
+    private final Measurements measurements;
     private final Clock clock;
     private final int maxPartitions;
 
     private volatile LagReport report = LagReport.NONE;
-    private CompletableFuture<Void> measurement = CompletableFuture.completedFuture(null);
-    private long startedNanos;
 
     /**
      * Starts nothing; {@code loop} must be the probe's.
@@ -61,9 +52,8 @@ public final class GroupLag implements SeriesSource {
         this.maxPartitions = maxPartitions;
         this.reader = reader;
         this.probe = probe;
-        this.loop = loop;
         this.clock = clock;
-        this.startedNanos = clock.nanoTime() - MIN_INTERVAL_NANOS;
+        this.measurements = new Measurements(loop, clock, () -> reader.list().thenComposeAsync(this::measure, loop));
         metrics.gauge("flotilla_group_lag_unknown_offsets", "Committed offsets whose lag could not be measured")
                 .follow(() -> report.unknown());
         metrics.gauge("flotilla_group_lag_timestamp_seconds", "When the reported lag was measured, in Unix time")
@@ -77,19 +67,7 @@ public final class GroupLag implements SeriesSource {
 
     @Override
     public CompletableFuture<?> refresh() {
-        return CompletableFuture.completedFuture(null).thenComposeAsync(nothing -> measureIfDue(), loop);
-    }
-
-    private CompletableFuture<Void> measureIfDue() {
-        long now = clock.nanoTime();
-        if (measurement.isDone() && now - startedNanos >= MIN_INTERVAL_NANOS) {
-            startedNanos = now;
-            measurement = reader.list().thenComposeAsync(this::measure, loop).exceptionally(failure -> {
-                LOG.debug("Failed to measure consumer lag; the previous values stay", failure);
-                return null;
-            });
-        }
-        return measurement;
+        return measurements.refresh();
     }
 
     private CompletableFuture<Void> measure(List<GroupActivity> groups) {

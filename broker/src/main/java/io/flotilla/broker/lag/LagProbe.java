@@ -80,7 +80,10 @@ public final class LagProbe {
 
         /** Completes on the loop and never fails; the result lacks the positions for which no leader answered. */
         CompletableFuture<Map<Position, Lag>> measure(List<Commit> commits) {
-            List<Position> positions = commits.stream().map(Commit::position).toList();
+            return measurePositions(commits.stream().map(Commit::position).toList());
+        }
+
+        CompletableFuture<Map<Position, Lag>> measurePositions(List<Position> positions) {
             return Futures.done()
                     .thenComposeAsync(nothing -> measureOnLoop(earliestUncommitted(positions)), loop)
                     .thenComposeAsync(earliest -> measureOnLoop(positions), loop);

@@ -1,5 +1,7 @@
 package io.flotilla.broker.lag;
 
+import io.flotilla.broker.clients.Application;
+import io.flotilla.broker.clients.FetchPositions;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Futures;
@@ -25,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** ListReaders, between brokers: where the groups that this broker coordinates stand in partitions whose records are about to expire. */
+/** ListReaders, between brokers: where the groups that this broker coordinates stand in partitions whose records are about to expire, or where the readers without a group stand. */
 public final class ListReadersHandler implements Handler<ListReadersRequest, ListReadersResponse> {
     /** A group without members stays active for this long: an application that is down is the most likely to miss records. */
     private static final long ACTIVE_MS = TimeUnit.DAYS.toMillis(7);
@@ -34,9 +36,11 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
     private static final int MAX_READERS = 20_000;
 
     private final CommitReader reader;
+    private final FetchPositions fetches;
     private final Clock clock;
 
-    public ListReadersHandler(CommitReader reader, Clock clock) {
+    public ListReadersHandler(CommitReader reader, FetchPositions fetches, Clock clock) {
+        this.fetches = fetches;
         this.reader = reader;
         this.clock = clock;
     }
@@ -48,6 +52,9 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
 
     @Override
     public CompletableFuture<ListReadersResponse> handle(RequestContext context, ListReadersRequest request) {
+        if (request.wantsFetchers()) {
+            return CompletableFuture.completedFuture(listFetchers(request));
+        }
         Set<String> holders = new HashSet<>(request.holders());
         Map<PartitionId, Long> due = new HashMap<>();
         request.partitions()
@@ -69,6 +76,15 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
                 .thenApply(
                         done -> ListReadersResponse.builder().readers(readers).build())
                 .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    private ListReadersResponse listFetchers(ListReadersRequest request) {
+        request.groupClients()
+                .forEach(each -> fetches.usedGroup(new Application(each.user(), each.client()), each.ageMs()));
+        return ListReadersResponse.builder()
+                .groupClients(fetches.groupClients())
+                .fetchers(fetches.fetchers())
+                .build();
     }
 
     private List<String> holdersAndActive(List<GroupActivity> groups, Set<String> holders) {

@@ -115,7 +115,9 @@ public final class ReaderSurvey implements PartitionReaders {
                                 each.replica().id().topicId(),
                                 each.replica().id().partition(),
                                 each.dueOffset()))
-                        .toList());
+                        .toList(),
+                false,
+                List.of());
         List<Integer> alive =
                 view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
         Futures.then(

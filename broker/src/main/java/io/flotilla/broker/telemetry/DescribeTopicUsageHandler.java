@@ -13,16 +13,27 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTopicUsageRequest;
 import io.flotilla.wire.message.DescribeTopicUsageResponse;
+import io.flotilla.wire.message.DescribeTopicUsageResponse.ReaderLag;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** DescribeTopicUsage (32200): who writes to a topic and reads it through this broker. */
 public final class DescribeTopicUsageHandler implements Handler<DescribeTopicUsageRequest, DescribeTopicUsageResponse> {
     private final TopicUsage usage;
+    private final Function<UUID, CompletableFuture<List<ReaderLag>>> lags;
     private final MetadataCache metadata;
     private final FairWorkers worker;
 
-    public DescribeTopicUsageHandler(TopicUsage usage, MetadataCache metadata, FairWorkers worker) {
+    /** @param lags of the readers without a group, by topic id */
+    public DescribeTopicUsageHandler(
+            TopicUsage usage,
+            Function<UUID, CompletableFuture<List<ReaderLag>>> lags,
+            MetadataCache metadata,
+            FairWorkers worker) {
         this.usage = usage;
+        this.lags = lags;
         this.metadata = metadata;
         this.worker = worker;
     }
@@ -40,6 +51,17 @@ public final class DescribeTopicUsageHandler implements Handler<DescribeTopicUsa
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "This broker does not know the topic");
         }
         return Turns.take(
-                worker, context.principal().name(), () -> usage.describe(topic.id(), BrokerRacks.of(metadata.image())));
+                        worker,
+                        context.principal().name(),
+                        () -> usage.describe(topic.id(), BrokerRacks.of(metadata.image())))
+                .thenCombine(
+                        lags.apply(topic.id()),
+                        (own, readers) -> new DescribeTopicUsageResponse(
+                                own.errorCode(),
+                                own.topicId(),
+                                own.watchedMs(),
+                                own.clients(),
+                                own.brokerRacks(),
+                                readers));
     }
 }

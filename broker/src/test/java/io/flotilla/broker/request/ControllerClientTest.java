@@ -33,8 +33,11 @@ class ControllerClientTest {
         }
     };
     private final ControllerClient client = new ControllerClient(1, List::of, new Leaders(), peers, loop, () -> null);
-    private final CompletableFuture<SortedMap<Integer, ListReadersResponse>> all =
-            client.askAll(List.of(2, 3), ApiKey.LIST_READERS, new ListReadersRequest(List.of(), List.of()), TIMEOUT_MS);
+    private final CompletableFuture<SortedMap<Integer, ListReadersResponse>> all = client.askAll(
+            List.of(2, 3),
+            ApiKey.LIST_READERS,
+            new ListReadersRequest(List.of(), List.of(), false, List.of()),
+            TIMEOUT_MS);
 
     @Test
     void theLastResponseEndsTheWait() {

@@ -107,6 +107,8 @@ final class MonitoringTest {
         queries.removeIf(query -> query.contains("flotilla_mirror_") || query.contains("flotilla_iceberg_"));
         // Nor a registry; RestApiTest looks for those series.
         queries.removeIf(query -> query.contains("flotilla_registry_"));
+        // Nor a reader without a group; GrouplessLagTest looks for that series.
+        queries.removeIf(query -> query.contains("flotilla_reader_lag_"));
         // Nor does it let records expire unread; RetentionHoldTest looks for that series.
         queries.removeIf(query -> query.contains("flotilla_group_expired_"));
         check(

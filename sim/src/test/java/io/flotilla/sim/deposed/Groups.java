@@ -147,7 +147,10 @@ final class Groups implements Subject {
                         List.of(2L)),
                 new Probe<>(
                         () -> new ListReadersRequest(
-                                List.of(READER), List.of(new ListReadersRequest.Partition(inputId, 0, 0))),
+                                List.of(READER),
+                                List.of(new ListReadersRequest.Partition(inputId, 0, 0)),
+                                false,
+                                List.of()),
                         response -> response.readers().stream()
                                 .map(ListReadersResponse.Reader::offset)
                                 .toList(),

@@ -105,6 +105,33 @@ class TopicExplainTest {
     }
 
     @Test
+    void theCommandAndTheConsoleShowTheLagOfAStoppedReaderWithoutAGroup() throws IOException {
+        admin("topic create clicks");
+        try (var producer = producer("admin", "web")) {
+            var first = producer.send(new ProducerRecord<>("clicks", "v"));
+            try (var job = consumer("job-1", Map.of("fetch.max.wait.ms", "0"))) {
+                job.assign(List.of(new TopicPartition("clicks", 0)));
+                Await.until(
+                        "the job reads", () -> first.isDone() && !job.poll(POLL).isEmpty());
+            }
+            for (int i = 0; i < 7; i++) {
+                var unused = producer.send(new ProducerRecord<>("clicks", "v"));
+            }
+        }
+        try (var member = consumer("counter", Map.of("group.id", "counter"))) {
+            member.subscribe(List.of("clicks"));
+            Await.until("the member reads", () -> !member.poll(POLL).isEmpty());
+        }
+
+        Await.until("the lag shows", () -> admin("topic explain clicks --json").contains("\"lagSeconds\""));
+        assertThat(admin("topic explain clicks")).containsPattern("WITHOUT A GROUP.*\nadmin +briefly .* 7\n\n");
+        ConsoleFixture.Visitor browser = cluster.visitor(cluster.startConsole(Map.of()));
+        browser.submit("/login", "user=admin&password=secret");
+        assertThat(browser.get("/topics/clicks").body())
+                .contains("Readers without a group", "\"Lag\" class=\"num\">7<");
+    }
+
+    @Test
     void theCommandAndTheConsoleNameAConsumerWithAnUnknownRack() throws IOException {
         admin("topic create zoned");
         try (var lost = consumer("lost", Map.of("client.rack", "<i>zone\033[2J" + "x".repeat(1_000)))) {

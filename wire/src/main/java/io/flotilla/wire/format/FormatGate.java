@@ -90,7 +90,9 @@ public enum FormatGate {
     /** A restore aborts the transactions whose markers were not saved, and saved offsets wait for the markers. */
     WHOLE_RESTORED_TRANSACTIONS(8),
     /** Every leader spares the objects of superseded histories, and the keys of revisions end with the broker's start time. */
-    SUPERSEDED_HISTORIES(8);
+    SUPERSEDED_HISTORIES(8),
+    /** Every broker lists the positions of readers without a group. */
+    FETCH_POSITIONS(9);
 
     private final int since;
 

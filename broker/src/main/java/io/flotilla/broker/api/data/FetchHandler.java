@@ -175,6 +175,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             }
             if (partition.part != null) {
                 partition.servedTopicId = partition.part.servedTopicId();
+                partition.servedOffset = partition.part.nextOffset();
             }
             partition.countRead(context.usage(), answer.records().readableBytes(), now);
             boolean news = partition.isNews(answer);

@@ -59,6 +59,9 @@ final class FetchPart {
 
     private ByteBuf records = Unpooled.EMPTY_BUFFER;
 
+    /** The offset after {@link #records}, or -1 if they came from the object store. */
+    private long recordsEnd = -1;
+
     /** The aborted transactions that overlap the records; empty unless {@code read_committed}. */
     private List<FetchResponse.AbortedTransaction> aborted = List.of();
     /** However long the consumer waits, it gets no more of this partition at once. */
@@ -154,6 +157,11 @@ final class FetchPart {
     /** The topic's id if the client may read the partition and it has a replica here, or else null. */
     UUID servedTopicId() {
         return found.replica() == null ? null : found.id().topicId();
+    }
+
+    /** The offset at which the consumer continues, as far as it is known, or -1 if this replica did not serve it. */
+    long nextOffset() {
+        return isUrgent() ? -1 : Math.max(offset(), recordsEnd);
     }
 
     boolean hasRecords() {
@@ -326,8 +334,9 @@ final class FetchPart {
         if (result instanceof ReadResult.Batches batches) {
             records = batches.bytes();
             full = batches.full();
+            recordsEnd = records.isReadable() ? found.replica().offsets().offsetAfter(batches.lastIndex()) : -1;
             // A read also stops at the end of a segment, and before what this replica has yet to write.
-            if (records.isReadable() && found.replica().offsets().offsetAfter(batches.lastIndex()) >= readableEnd) {
+            if (records.isReadable() && recordsEnd >= readableEnd) {
                 wanted.mark(offset(), readableBytes - records.readableBytes());
             }
             return isLoneEmptyBatch() ? 0 : records.readableBytes();
@@ -369,6 +378,7 @@ final class FetchPart {
     void reset() {
         records.release();
         records = Unpooled.EMPTY_BUFFER;
+        recordsEnd = -1;
         full = false;
         aborted = List.of();
     }

@@ -45,6 +45,9 @@ final class SessionPartition {
     @Nullable
     UUID servedTopicId;
 
+    /** Where that fetch left the reader, or -1. */
+    long servedOffset = -1;
+
     private @Nullable ReplicaWatch watch;
     private long sentHighWatermark = -1;
     private long sentLastStable = -1;
@@ -89,6 +92,9 @@ final class SessionPartition {
     void countRead(ConnectionUsage usage, int bytes, long nowNanos) {
         if (servedTopicId != null) {
             usage.read(servedTopicId, bytes, nowNanos);
+            if (servedOffset >= 0) {
+                usage.readUpTo(servedTopicId, key.partition(), servedOffset, nowNanos);
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.flotilla.broker.lag.DescribeQueueHandler;
 import io.flotilla.broker.lag.ExpiredRecords;
 import io.flotilla.broker.lag.GroupCounts;
 import io.flotilla.broker.lag.GroupLag;
+import io.flotilla.broker.lag.GrouplessLag;
 import io.flotilla.broker.lag.LagProbe;
 import io.flotilla.broker.lag.MeasureLagHandler;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -36,6 +37,7 @@ public final class MetricsComponent implements Component {
     private final ExpiredRecords expired;
     private final DescribeQueueHandler describeQueue;
     private final DescribeLagHandler describeLag;
+    private final GrouplessLag groupless;
 
     public MetricsComponent(
             BrokerParts parts,
@@ -61,6 +63,15 @@ public final class MetricsComponent implements Component {
         int maxSeries = parts.config().get(MetricsProperties.MAX_SERIES);
         GroupLag lag = new GroupLag(
                 commits, probe, loop, parts.environment().clock(), parts.metrics(), perPartition ? maxSeries : 0);
+        this.groupless = new GrouplessLag(
+                parts.config().nodeId(),
+                parts.usage().positions(),
+                parts.view(),
+                parts.controller(),
+                new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop),
+                loop,
+                parts.environment().clock(),
+                parts.config().get(MetricsProperties.MAX_USERS));
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()
                 .series(
@@ -69,12 +80,17 @@ public final class MetricsComponent implements Component {
                                 mirrors,
                                 new TableSeries(tables),
                                 lag,
+                                groupless,
                                 expired,
                                 topics,
                                 shares.series(),
                                 groups.coordinators().rebalanceSeries(),
                                 parts.usage().users()),
                         maxSeries);
+    }
+
+    public GrouplessLag grouplessLag() {
+        return groupless;
     }
 
     @Override

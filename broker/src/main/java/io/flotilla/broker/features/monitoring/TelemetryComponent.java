@@ -6,6 +6,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.FairWorkers;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.lag.GrouplessLag;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.telemetry.ClientCensus;
@@ -29,13 +30,15 @@ public final class TelemetryComponent implements Component {
 
     private final BrokerParts parts;
     private final Supplier<ConnectedClients> clients;
+    private final GrouplessLag groupless;
     private final Executor worker;
     private final Telemetry telemetry;
     private @Nullable MetadataImage lastImage;
 
-    public TelemetryComponent(BrokerParts parts) {
+    public TelemetryComponent(BrokerParts parts, GrouplessLag groupless) {
         Scheduler scheduler = parts.environment().scheduler();
         this.parts = parts;
+        this.groupless = groupless;
         this.clients = () -> parts.handlers().clients();
         this.worker = scheduler.pool("telemetry", 1);
         this.telemetry = new Telemetry(
@@ -57,7 +60,7 @@ public final class TelemetryComponent implements Component {
                 new PushTelemetryHandler(telemetry),
                 new DescribeClientsHandler(
                         new ClientCensus(telemetry.store(), clock), clients, parts.metadata(), describing),
-                new DescribeTopicUsageHandler(parts.usage(), parts.metadata(), describing),
+                new DescribeTopicUsageHandler(parts.usage(), groupless::of, parts.metadata(), describing),
                 new DescribeClientMetricsHandler(telemetry.store(), describing, clock));
     }
 

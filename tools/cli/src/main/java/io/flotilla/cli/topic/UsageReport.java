@@ -9,6 +9,7 @@ import io.flotilla.cli.output.Table;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.topics.ConsumerRack;
+import io.flotilla.client.topics.GrouplessReader;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.usage.FrequentKeys;
@@ -58,6 +59,17 @@ record UsageReport(
                 users.writers(),
                 writer -> Stream.concat(cells(writer), Stream.of(meanBatch(writer), lastRefusal(writer))));
         printReaders(out);
+        table(
+                out,
+                List.of("READER WITHOUT A GROUP", "READS", "LAST FETCH", "PARTITIONS", "OLDEST UNREAD", "LAG"),
+                users.groupless(),
+                reader -> Stream.of(
+                        reader.label(),
+                        reader.regular() ? "regularly" : "briefly",
+                        reader.lastFetch(),
+                        reader.partitions(),
+                        reader.oldestUnread(),
+                        reader.lag()));
         table(
                 out,
                 List.of("GROUP", "STATE", "MEMBERS", "LAG"),
@@ -178,6 +190,7 @@ record UsageReport(
                 "missingBrokers", users.missing(),
                 "writers", each(users.writers(), this::writerJson),
                 "readers", each(users.readers(), reader -> readerJson(reader, groupsOf)),
+                "readersWithoutGroup", each(users.groupless(), this::grouplessJson),
                 "groups", each(groups, UsageReport::groupJson),
                 "partitionsCover", partitions.recent() ? "last_hour" : "retained",
                 "partitions",
@@ -263,6 +276,17 @@ record UsageReport(
                                 ago(throttle.age())));
         json.putAll(more);
         return json;
+    }
+
+    private Map<String, Object> grouplessJson(GrouplessReader reader) {
+        return Json.object(
+                "user", reader.user(),
+                "client", reader.client().isEmpty() ? null : reader.client(),
+                "regular", reader.regular(),
+                "lastFetch", ago(reader.idle()),
+                "partitions", reader.partitions(),
+                "lag", reader.lag(),
+                "lagSeconds", reader.behind().toSeconds());
     }
 
     private static Map<String, Object> groupJson(GroupSummary group) {

@@ -27,11 +27,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param writers the current ones first, by their bytes; the sum of unnamed clients comes last
  * @param readers in the same order
+ * @param groupless the regular readers first, by how far they are behind
  * @param watched for each broker that answered, the time since its start
  * @param missing the brokers that are down, silent or too old
  */
 public record TopicUsers(
-        List<TopicUser> writers, List<TopicUser> readers, SortedMap<Integer, Duration> watched, List<Integer> missing) {
+        List<TopicUser> writers,
+        List<TopicUser> readers,
+        List<GrouplessReader> groupless,
+        SortedMap<Integer, Duration> watched,
+        List<Integer> missing) {
     private static final String WHAT = "the list of writers and readers";
     private static final int MAX_NAMED = 5;
 
@@ -90,7 +95,26 @@ public record TopicUsers(
     public static TopicUsers merge(SortedMap<Integer, DescribeTopicUsageResponse> answers, List<Integer> missing) {
         SortedMap<Integer, Duration> watched = new TreeMap<>();
         answers.forEach((broker, answer) -> watched.put(broker, Duration.ofMillis(answer.watchedMs())));
-        return new TopicUsers(sum(answers.values(), true), sum(answers.values(), false), watched, missing);
+        return new TopicUsers(
+                sum(answers.values(), true),
+                sum(answers.values(), false),
+                groupless(answers.values()),
+                watched,
+                missing);
+    }
+
+    /** One broker lists them all. While the metadata's leadership moves, two may. */
+    private static List<GrouplessReader> groupless(Collection<DescribeTopicUsageResponse> answers) {
+        return answers.stream()
+                .map(DescribeTopicUsageResponse::readerLags)
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of())
+                .stream()
+                .map(GrouplessReader::of)
+                .sorted(Comparator.comparing(GrouplessReader::regular)
+                        .thenComparing(GrouplessReader::behind)
+                        .reversed())
+                .toList();
     }
 
     private static List<TopicUser> sum(Collection<DescribeTopicUsageResponse> answers, boolean writes) {

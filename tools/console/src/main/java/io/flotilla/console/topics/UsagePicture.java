@@ -2,6 +2,7 @@ package io.flotilla.console.topics;
 
 import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.GroupSummary;
+import io.flotilla.client.topics.GrouplessReader;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.usage.ReaderGroups;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param coverage says since when the brokers have watched
  */
-public record UsagePicture(String verdict, String coverage, List<Box> writers, List<Box> readers) {
+public record UsagePicture(
+        String verdict, String coverage, List<Box> writers, List<Box> readers, List<GrouplessReader> groupless) {
     /** In pixels, as in the style sheet. */
     public static final int ROW_HEIGHT = 60;
 
@@ -55,7 +57,8 @@ public record UsagePicture(String verdict, String coverage, List<Box> writers, L
                 TopicExplanation.verdict(topic, users),
                 users.coverage(),
                 boxes(users.writers(), writer -> List.of()),
-                boxes(users.readers(), new ReaderGroups(groups)::of));
+                boxes(users.readers(), new ReaderGroups(groups)::of),
+                users.groupless());
     }
 
     private static List<Box> boxes(List<TopicUser> users, Function<TopicUser, List<String>> groupsOf) {
