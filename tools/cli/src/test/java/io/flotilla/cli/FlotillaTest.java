@@ -81,6 +81,7 @@ class FlotillaTest extends CommandFixture {
             group alter g                            | Say what to change
             group seek g                             | Give exactly one of --to-start, --to-end, --to-time, --to-offset, --shift-by, --from-file.
             group seek g --to-start --to-offset 1    | Give exactly one of
+            group alter g -c paused=true             | Use `flotilla group pause`
             group seek g --to-offset -1              | --to-offset must be 0 or more
             group seek g --to-time yesterday         | 'yesterday' is not a time; write 2026
             group seek g --to-end --partition 0      | --partition needs --topic

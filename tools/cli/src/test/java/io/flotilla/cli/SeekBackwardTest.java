@@ -2,9 +2,12 @@ package io.flotilla.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.client.Position;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.Groups;
+import io.flotilla.client.groups.Seek;
 import io.flotilla.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -192,6 +195,25 @@ class SeekBackwardTest {
 
         succeeds("group seek @ --to-start");
         assertThat(cli.err()).isEmpty();
+    }
+
+    @Test
+    void aLiveSeekByTimeSkipsNoRecordThatArrivesAfterItsPreview() throws Exception {
+        create("@", "share", 10);
+        Seek seek = Seek.plan(
+                client,
+                group("@"),
+                group("@").claimed(),
+                new Position.Time(Instant.now().plus(Duration.ofHours(1))));
+        assertThat(seek.preview(true).isHarmless()).isTrue();
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", fixture.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(name, 0, null, "late")).get();
+        }
+
+        seek.applyLive(new GroupPause.Wait(Duration.ofSeconds(30), what -> {}));
+
+        assertThat(offsets("@")).containsExactly(10L);
     }
 
     @Test

@@ -135,6 +135,10 @@ public final class GroupCommand implements Runnable {
             @Mixin SettingOptions settings) {
         Usage.of(spec, "alter")
                 .require(!settings.change().isEmpty(), "Say what to change: --config or --delete-config.");
+        Usage.of(spec, "alter")
+                .require(
+                        !"true".equalsIgnoreCase(settings.change().set().get("paused")),
+                        "Use `flotilla group pause`, which keeps the group from skipping records.");
         try (KafkaClient client = cluster.connect()) {
             new Configs(client).alter(Configs.Resource.GROUP, id, settings.change());
             settings.print(SettingScope.GROUP, out());

@@ -46,6 +46,10 @@ public final class Seek {
     /** Plans to move a group in some partitions. Fails for an offset that one of them does not have. */
     public static Seek plan(KafkaClient client, Group group, Collection<TopicPartition> partitions, Position to) {
         Offsets offsets = new Offsets(client);
+        if (to instanceof Position.Time) {
+            // Looking again after a pause would skip the records with earlier times that arrive until then.
+            return restore(client, group, offsets.at(partitions, to));
+        }
         return new Seek(client, group, current -> {
             SortedMap<TopicPartition, Long> targets = offsets.at(partitions, to);
             if (to instanceof Position.Offset) {
