@@ -1,4 +1,4 @@
-# The share partitions of one broker whose dead letters cannot be written. Lists those that the sender may describe.
+# The share partitions of one broker whose dead letters cannot be written, or wait for a redrive. Lists those that the sender may describe.
 api 32063 ListBlockedQueues versions 0 flexible 0+ forCommands
 request
 response
@@ -8,3 +8,7 @@ response
     topic        string
     partition    int32
     cause        string
+  kept           []Kept tag 0   # the built-in dead-letter topics led here that hold letters which no redrive has sent
+    groupId      string
+    topic        string         # the one that the jobs came from
+    letters      int64

@@ -24,16 +24,17 @@
           @template.ui.form(visit = visit, action = visit.link("preview", "", "page", ""), submit = "Redrive", content = @`
             <p>This sends ${preview.complete() ? "" : "at least "}${Formats.count(preview.jobs(), "job")} to <code>${Formats.list(preview.targets())}</code>, and any that fail before you confirm.</p>
             @for(String caution : preview.cautions())<p class="notice warn">@template.ui.prose(text = caution)</p>@endfor
+            @if(preview.needsConsent())<label class="check"><input type="checkbox" name="duplicates" value="1" required> The other groups may get these jobs again</label>@endif
             @template.ui.confirm(name = model.group().id())
           `)
         </section>
       @endif
       <section class="card">
         @if(none)
-          @template.ui.empty(title = "No dead letters", content = @`Jobs appear here when a worker rejects them or they run out of deliveries. Redriven letters stay in ${letters.topic()}.`)
+          @template.ui.empty(title = "No dead letters", content = @`Jobs appear here when they run out of deliveries. Rejected jobs do too, if the group names a dead-letter topic.`)
         @else
           <header><h2>${letters.complete() ? "" : "At least "}${Formats.count(letters.count(), "dead letter")}</h2>
-            <span class="muted">@if(letters.count() > paging.total())The first ${Formats.number(paging.total())} in@else In@endif <a href="${Links.topic(letters.topic())}/records">${letters.topic()}</a></span>
+            <span class="muted">@if(letters.count() > paging.total())The first ${Formats.number(paging.total())} in@else In@endif@for(String topic : letters.topics()) <a href="${Links.topic(topic)}/records">${topic}</a>@endfor</span>
           </header>
           <div class="table"><table>
             <thead><tr><th>Failed at</th><th>Original</th><th>Cause</th><th class="num wide-only">Deliveries</th><th class="wide-only">Value</th></tr></thead>

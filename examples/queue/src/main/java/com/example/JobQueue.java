@@ -55,9 +55,8 @@ public final class JobQueue {
                     set("share.delivery.count.limit", "3"),
                     // The first wait. It doubles with each further delivery.
                     set("share.redelivery.backoff.ms", "1000"),
-                    set("errors.deadletterqueue.topic.name", DEAD_LETTERS),
-                    // Without this, a dead letter has only headers that point to its job.
-                    set("errors.deadletterqueue.copy.record.enable", "true"));
+                    // Without a topic of its own, the group keeps only the jobs that run out of deliveries.
+                    set("errors.deadletterqueue.topic.name", DEAD_LETTERS));
             admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, GROUP), settings))
                     .all()
                     .get();
@@ -89,12 +88,17 @@ public final class JobQueue {
     /** A real worker loops forever. This one also reads the dead letters, to print them and to know when to stop. */
     private static void runWorker() {
         Map<String, Object> workerSettings = Map.of(
-                "bootstrap.servers", BOOTSTRAP,
-                "group.id", GROUP,
-                "share.acknowledgement.mode", "explicit",
+                "bootstrap.servers",
+                BOOTSTRAP,
+                "group.id",
+                GROUP,
+                "share.acknowledgement.mode",
+                "explicit",
                 // Otherwise it would lock whole batches, and the locks would expire while jobs wait for their turn.
-                "share.acquire.mode", "record_limit",
-                "max.poll.records", 1);
+                "share.acquire.mode",
+                "record_limit",
+                "max.poll.records",
+                1);
         Map<String, Object> readerSettings = Map.of("bootstrap.servers", BOOTSTRAP, "auto.offset.reset", "earliest");
         var text = new StringDeserializer();
         try (var worker = new KafkaShareConsumer<>(workerSettings, text, text);

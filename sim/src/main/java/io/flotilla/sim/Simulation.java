@@ -40,6 +40,7 @@ import io.flotilla.sim.workloads.groups.GroupWorkload;
 import io.flotilla.sim.workloads.groups.StreamsWorkload;
 import io.flotilla.sim.workloads.share.BackoffWorkload;
 import io.flotilla.sim.workloads.share.DeadLetterWorkload;
+import io.flotilla.sim.workloads.share.DefaultQueueWorkload;
 import io.flotilla.sim.workloads.share.ShareWorkload;
 import io.flotilla.sim.workloads.transactions.TransactionWorkload;
 import io.flotilla.sim.workloads.transactions.TransactionalApplication;
@@ -75,6 +76,7 @@ public final class Simulation {
     private static final int BOOT_SECONDS = 60;
     private static final int PARTITIONS = 2;
     private static final int REPLICAS = 3;
+    private static final int POISON_EVERY = 97;
     private static final int CACHES_WRITES_ONE_IN = 8;
     private static final int UNHEALED_ONE_IN = 4;
     /** Lets the brokers notice an unhealed fault before the clients begin their last work. */
@@ -379,11 +381,13 @@ public final class Simulation {
             workloads.add(new TierWorkload(newClient("tiers"), history, cluster.objectStore(), run, tiered));
         }
         if (mix.share()) {
-            ShareWorkload group = new ShareWorkload(this::newClient, options.brokers(), TOPICS.get(0), oracle);
+            ShareWorkload group =
+                    new ShareWorkload(this::newClient, options.brokers(), TOPICS.get(0), POISON_EVERY, oracle);
             workloads.add(
                     mix.deadLetters()
                             ? new DeadLetterWorkload(this::newClient, cluster, group, PARTITIONS, oracle)
-                            : group);
+                            : new DefaultQueueWorkload(
+                                    newClient("dead-letters"), options.brokers(), group, TOPICS.get(0), oracle));
             if (options.seed() % 2 == 0) {
                 workloads.add(new BackoffWorkload(newClient("backoff"), cluster, group));
             }

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.config.read.Setting;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,13 @@ public final class DeadLetterTopics {
      */
     public static @Nullable String problem(
             String topic, @Nullable Map<String, String> configs, ConfigLayers layers, int formatVersion) {
+        if (BuiltInDeadLetterTopic.includes(topic)) {
+            FormatGate builtIn = FormatGate.BUILT_IN_DEAD_LETTERS;
+            return builtIn.isOpenAt(formatVersion)
+                    ? null
+                    : "it needs flotilla.version " + builtIn.since()
+                            + "; finish the upgrade, or name a dead-letter topic";
+        }
         Setting prefix = layers.settings(ShareProperties.DEAD_LETTER_PREFIX).get(0);
         boolean aclsDecide =
                 prefix.source() == ConfigSource.DEFAULT_CONFIG && layers.value(AuthorizerProperties.AUTHORIZER) != null;

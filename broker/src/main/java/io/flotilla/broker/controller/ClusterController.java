@@ -360,9 +360,17 @@ public final class ClusterController implements StateMachine {
         return new ConfigChanges(state, layers(), sender, sourceTopics, policy(), growth(sender)).change(request);
     }
 
+    /** Sets what a link's source has. */
+    public Outcome<IncrementalAlterConfigsResponse> mirrorConfigs(IncrementalAlterConfigsRequest request) {
+        return new ConfigChanges(state, layers(), Permissions.ALL, Map.of(), policy(), growth(Permissions.ALL))
+                .verbatim()
+                .change(request);
+    }
+
     /** Sets what a backup has. The metadata's budget does not apply, because a refusal would lose the settings. */
     public Outcome<IncrementalAlterConfigsResponse> restoreConfigs(IncrementalAlterConfigsRequest request) {
         return new ConfigChanges(state, layers(), Permissions.ALL, Map.of(), policy(), Growth.UNLIMITED)
+                .verbatim()
                 .change(request);
     }
 

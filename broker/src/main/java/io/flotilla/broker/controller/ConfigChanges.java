@@ -75,6 +75,7 @@ final class ConfigChanges {
     private final TableClaims tables;
     private final DeadLetterRules deadLetters;
     private final List<MachineRecord> records = new ArrayList<>();
+    private boolean verbatim;
 
     /** @param sourceTopics see {@link DeadLetterRules} */
     ConfigChanges(
@@ -92,6 +93,12 @@ final class ConfigChanges {
         this.subscriptions = new SubscriptionRules(state);
         this.deadLetters = new DeadLetterRules(state, layers, sender, sourceTopics);
         this.tables = new TableClaims(state, layers);
+    }
+
+    /** Adds no default to the request, whose settings were chosen elsewhere. */
+    ConfigChanges verbatim() {
+        verbatim = true;
+        return this;
     }
 
     /** Builds one resource's result in either API's response. */
@@ -161,6 +168,9 @@ final class ConfigChanges {
                 case ConfigResource.TOPIC -> checkTopic(resource.name(), before, after);
                 case ConfigResource.GROUP -> {
                     rules.checkGroup(after, layers);
+                    if (!verbatim) {
+                        deadLetters.copyByDefault(before, after);
+                    }
                     deadLetters.check(resource.name(), before, after);
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);

@@ -2,17 +2,34 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a new topic is like where its creator does not say: an {@link InternalTopic} is unlike others. */
+/** What a new topic is like where its creator does not say: an {@link InternalTopic} and a {@link BuiltInDeadLetterTopic} are unlike others. */
 final class TopicDefaults {
+    /** Whatever the brokers' defaults are, such a topic takes any job and keeps it. */
+    private static final Map<String, String> OF_DEAD_LETTERS = Map.of(
+            TopicProperties.CLEANUP_POLICY.name(), "delete",
+            TopicProperties.RETENTION_MS.name(), "-1",
+            TopicProperties.RETENTION_BYTES.name(), "-1",
+            TopicProperties.MAX_MESSAGE_BYTES.name(), Integer.toString(128 << 20));
+
+    /** A job stays as safe in a built-in dead-letter topic as in its source. */
+    private static final List<String> FROM_SOURCE = List.of(
+            TopicProperties.BACKUP.name(),
+            TopicProperties.MIN_INSYNC_REPLICAS.name(),
+            TopicProperties.WRITE_CACHING.name());
+
     private final MetadataState state;
     private final BrokerConfig config;
     private final List<InternalTopic> internalTopics;
@@ -24,12 +41,16 @@ final class TopicDefaults {
     }
 
     int partitions(String topic) {
+        if (BuiltInDeadLetterTopic.includes(topic)) {
+            return 1;
+        }
         return internal(topic).map(InternalTopic::partitions).orElse(config.get(BrokerProperties.NUM_PARTITIONS));
     }
 
     int replicationFactor(String topic) {
         return internal(topic)
                 .map(own -> own.strictReplication() ? own.replicationFactor() : internalFactor(own, expectedBrokers()))
+                .or(() -> source(topic).map(source -> source.targets().get(0).size()))
                 .orElseGet(this::defaultFactor);
     }
 
@@ -61,7 +82,19 @@ final class TopicDefaults {
 
     /** Configuration of the topic's own. */
     Map<String, String> configs(String topic) {
-        return internal(topic).map(InternalTopic::configs).orElse(Map.of());
+        if (!BuiltInDeadLetterTopic.includes(topic)) {
+            return internal(topic).map(InternalTopic::configs).orElse(Map.of());
+        }
+        Map<String, String> configs = new HashMap<>();
+        source(topic).map(TopicInfo::configs).ifPresent(configs::putAll);
+        configs.keySet().retainAll(FROM_SOURCE);
+        configs.putAll(OF_DEAD_LETTERS);
+        return configs;
+    }
+
+    /** Returns the source of a built-in dead-letter topic, if it exists. */
+    private Optional<TopicInfo> source(String topic) {
+        return BuiltInDeadLetterTopic.parse(topic).map(builtIn -> state.topicsByName.get(builtIn.source()));
     }
 
     List<InternalTopic> internalTopics() {

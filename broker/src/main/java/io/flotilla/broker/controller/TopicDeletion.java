@@ -23,6 +23,7 @@ import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.DeleteTopicsRequest;
@@ -45,6 +46,7 @@ final class TopicDeletion {
     private final boolean mayDeleteAll;
     private final List<MachineRecord> records = new ArrayList<>();
     private final Set<DeleteTopicsRequest.Topic> repeated = new HashSet<>();
+    private final Set<UUID> removed = new HashSet<>();
 
     TopicDeletion(MetadataState state, BrokerConfig config, ConfigLayers layers, Permissions permissions) {
         this.permissions = permissions;
@@ -92,7 +94,7 @@ final class TopicDeletion {
                 throw Duplicates.refusal("topic " + topic.name());
             }
             Refusal.unlessWithin(quota, topic.partitions());
-            remove(topic);
+            removeWithDeadLetters(topic);
             return result.build();
         } catch (Refusal refusal) {
             return result.errorCode(refusal.code())
@@ -109,7 +111,23 @@ final class TopicDeletion {
         return records;
     }
 
+    /** Built-in dead-letter topics go with their source, or the readers of the next topic with its name would see its records. */
+    private void removeWithDeadLetters(TopicInfo topic) {
+        remove(topic);
+        String prefix = BuiltInDeadLetterTopic.prefixOf(topic.name());
+        state.topicsByName.tailMap(prefix).values().stream()
+                .takeWhile(other -> other.name().startsWith(prefix))
+                .filter(other -> BuiltInDeadLetterTopic.parse(other.name())
+                        .filter(builtIn -> builtIn.source().equals(topic.name()))
+                        .isPresent())
+                .filter(other -> !DeletionProtection.isOn(other.configs()))
+                .forEach(this::removeWithDeadLetters);
+    }
+
     private void remove(TopicInfo topic) {
+        if (!removed.add(topic.id())) {
+            return;
+        }
         records.add(RecordType.encode(new ClusterTopicRemovalRecord(topic.id())));
         if (mayHaveObjects(topic)) {
             records.add(RecordType.encode(

@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.SortedMap;
@@ -47,6 +48,11 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
     /** Internal topics are the brokers' own, such as {@code __consumer_offsets}. */
     public boolean internal() {
         return TopicNames.isInternal(name);
+    }
+
+    /** Whether clients see the topic as internal, which keeps it out of their pattern subscriptions. */
+    public boolean flaggedInternal() {
+        return internal() || BuiltInDeadLetterTopic.includes(name);
     }
 
     public TopicInfo with(int partition, Assignment assignment) {

@@ -6,18 +6,23 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.share.Status.State;
 import io.flotilla.broker.share.deadletter.DeadLetter;
 import io.flotilla.broker.share.deadletter.LetterRefusedException;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Moves one share partition's undeliverable records to the group's dead-letter topic, at least once: a record is finished only after its
- * dead letter is committed, and uses up a lock until then. A letter that is refused waits aside, and the others pass it. Lives on the
- * partition's loop.
+ * dead letter is committed, and uses up a lock until then. A letter that is refused waits aside, and the others pass it.
+ * If the group names no topic, a rejected record is discarded, and one that ran out of deliveries goes to a
+ * {@link BuiltInDeadLetterTopic}. Lives on the partition's loop.
  */
 final class DeadLetterMover {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
@@ -100,26 +105,31 @@ final class DeadLetterMover {
         });
     }
 
-    private void confirmed(List<DeadLetter> letters, List<Span> atLimit) {
+    private void confirmed(List<DeadLetter> due, List<Span> atLimit) {
         window.setConfigUnconfirmed(false);
         Delivery config = services.configs().apply(groupId);
         atLimit.forEach(span -> window.update(span.first(), span.last(), part -> applyLimit(part, config)));
-        if (letters.isEmpty() || config.deadLetterTopic().isEmpty()) {
-            writing = false;
-            finish(letters);
+        Optional<String> named = config.deadLetterTopic();
+        Map<Boolean, List<DeadLetter>> byKept =
+                due.stream().collect(Collectors.partitioningBy(letter -> named.isPresent() || !letter.rejected()));
+        List<DeadLetter> letters = Objects.requireNonNull(byKept.get(true));
+        finish(Objects.requireNonNull(byKept.get(false)));
+        if (letters.isEmpty()) {
+            succeeded();
             return;
         }
-        if (!atLimit.isEmpty()) {
+        if (!atLimit.isEmpty() || letters.size() < due.size()) {
             onChanged.run();
         }
-        String topic = config.deadLetterTopic().get();
+        String topic = named.orElseGet(() -> new BuiltInDeadLetterTopic(replica.topic(), groupId).name());
+        boolean copy = named.isEmpty() || config.deadLetterCopiesRecord();
         Futures.then(
-                services.deadLetters().write(groupId, replica, letters, topic, config.deadLetterCopiesRecord()),
+                services.deadLetters().write(groupId, replica, letters, topic, copy),
                 replica.loop(),
                 count -> {
-                    writing = false;
                     services.metrics().deadLetters().add(count);
                     finish(letters.subList(0, count));
+                    succeeded();
                 },
                 cause -> failed(topic, letters, cause));
     }
@@ -132,11 +142,7 @@ final class DeadLetterMover {
                     services.clock().nanoTime());
         }
         services.metrics().exhausted().add(span.size());
-        if (config.deadLetterTopic().isPresent()) {
-            return span.status().unlocked(State.EXHAUSTED);
-        }
-        services.metrics().dead().add(series, span.size());
-        return Status.FINISHED;
+        return span.status().unlocked(State.EXHAUSTED);
     }
 
     /** Retries after a failure. */
@@ -185,11 +191,15 @@ final class DeadLetterMover {
 
     private void finish(List<DeadLetter> letters) {
         services.metrics().dead().add(series, letters.size());
-        failures = 0;
         for (DeadLetter letter : letters) {
             retryDue |= refused.remove(letter) != null;
             window.update(letter.offset(), letter.offset(), span -> Status.FINISHED);
         }
+    }
+
+    private void succeeded() {
+        writing = false;
+        failures = 0;
         onChanged.run();
     }
 

@@ -22,12 +22,15 @@ record Status(State state, int deliveries, long cohort, String member, long time
         ACQUIRED(DeliveryState.AVAILABLE),
         /** Becomes available when its {@link Backoff} ends. */
         WAITING(DeliveryState.AVAILABLE),
-        /** Out of deliveries by a limit that may be stale. It is stored as available, because archiving is final. */
+        /** Out of deliveries by a limit that may be stale. */
         AT_LIMIT(DeliveryState.AVAILABLE),
         /** Waits for the dead-letter topic because a consumer rejected it. */
         REJECTED(DeliveryState.ARCHIVING),
-        /** Waits for the dead-letter topic because it ran out of deliveries. */
-        EXHAUSTED(DeliveryState.ARCHIVING),
+        /**
+         * Waits for its dead letter because it ran out of deliveries. It is stored as available, so that the next leader cannot take it
+         * for a rejected record and discard it.
+         */
+        EXHAUSTED(DeliveryState.AVAILABLE),
         FINISHED(DeliveryState.ARCHIVED);
 
         private final DeliveryState stored;
@@ -61,7 +64,7 @@ record Status(State state, int deliveries, long cohort, String member, long time
     }
 
     boolean isDeadLetter() {
-        return state.stored() == DeliveryState.ARCHIVING && storage == Storage.COMMITTED;
+        return (state == State.REJECTED || state == State.EXHAUSTED) && storage == Storage.COMMITTED;
     }
 
     boolean isAtLimit() {
@@ -70,7 +73,7 @@ record Status(State state, int deliveries, long cohort, String member, long time
 
     /** Whether the group's configuration decides what happens next. */
     boolean isUndeliverable() {
-        return state == State.AT_LIMIT || state.stored() == DeliveryState.ARCHIVING;
+        return state == State.AT_LIMIT || state == State.REJECTED || state == State.EXHAUSTED;
     }
 
     boolean isHeldBy(String memberId) {

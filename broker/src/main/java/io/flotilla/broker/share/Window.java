@@ -27,7 +27,6 @@ final class Window {
     private long end;
     private boolean configUnconfirmed;
 
-    /** Restores a stored state, which does not say why a record waits for the dead-letter topic; the delivery limit tells. */
     Window(ShareState stored, int deliveryLimit) {
         start = stored.startOffset();
         end = start;
@@ -40,8 +39,7 @@ final class Window {
                                     deliveries < deliveryLimit ? State.AVAILABLE : State.AT_LIMIT,
                                     deliveries,
                                     range.size());
-                        case ARCHIVING ->
-                            Status.stored(deliveries < deliveryLimit ? State.REJECTED : State.EXHAUSTED, deliveries, 0);
+                        case ARCHIVING -> Status.stored(State.REJECTED, deliveries, 0);
                         case ACKNOWLEDGED, ARCHIVED -> Status.FINISHED;
                     };
             update(range.firstOffset(), range.lastOffset(), span -> status);

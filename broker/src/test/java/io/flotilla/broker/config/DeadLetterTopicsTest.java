@@ -17,6 +17,12 @@ class DeadLetterTopicsTest {
     }
 
     @Test
+    void aBuiltInTopicWaitsUntilEveryBrokerProtectsIt() {
+        assertThat(problem("__dlq.jobs..workers", ACLS, 8)).contains("finish the upgrade");
+        assertThat(problem("__dlq.jobs..workers", ACLS, 9)).isNull();
+    }
+
+    @Test
     void aclsReplaceTheDefaultPrefixOnceNoOlderBrokerCanLead() {
         assertThat(problem("sales.dlq", ACLS, 7)).isNull();
         assertThat(problem("sales.dlq", ACLS, 6)).contains("'dlq.'", "until the cluster reaches flotilla.version 7");

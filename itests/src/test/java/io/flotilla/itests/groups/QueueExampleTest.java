@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,6 +24,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("full")
 @ExtendWith(SharedCluster.class)
 final class QueueExampleTest {
+    private static final String OUTAGE = "banana, delivery 1: reject\n"
+            + IntStream.rangeClosed(1, 5)
+                    .mapToObj(delivery -> "2, delivery %d: release\n3, delivery %d: release\n"
+                            .replace("%d", Integer.toString(delivery)))
+                    .collect(Collectors.joining());
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\w+\\n(.*?)```");
     private static final Pattern STEP =
             Pattern.compile("(?m)^\\$ (?:printf '(.*)' \\| )?bin/flotilla (.*)\\n((?:[^$].*\\n)*)");
@@ -35,11 +42,11 @@ final class QueueExampleTest {
         play(blocks.get(0), clients, false);
         Process worker = start(blocks.get(1).replace("127.0.0.1:9092", clients.bootstrap()), directory, output);
         try {
-            Await.untilAsserted(() -> assertDeliveries(output, blocks.get(2)));
-            Await.untilAsserted(() -> play(blocks.get(3), clients, true));
+            Await.untilAsserted(() -> assertDeliveries(output, OUTAGE));
+            Await.untilAsserted(() -> play(blocks.get(2), clients, true));
             Files.createDirectory(directory.resolve("squares"));
-            play(blocks.get(4), clients, true);
-            Await.untilAsserted(() -> assertDeliveries(output, blocks.get(2) + blocks.get(5)));
+            play(blocks.get(3), clients, true);
+            Await.untilAsserted(() -> assertDeliveries(output, OUTAGE + blocks.get(4)));
         } finally {
             worker.destroyForcibly().waitFor();
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.RawConnection;
@@ -12,7 +13,6 @@ import io.flotilla.itests.harness.Site;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.record.Compression;
-import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -30,7 +30,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -135,7 +134,7 @@ final class GiantRecordsTest {
     }
 
     @Test
-    void aDeadLetterOmitsWhatDoesNotFit() throws Exception {
+    void aDeadLetterThatDoesNotFitWaitsAndHoldsUpNoOther() throws Exception {
         String topic = "jobs";
         ShareConsumers queue = queue(topic);
         produce(topic, Giant.VALUE.batch());
@@ -151,12 +150,10 @@ final class GiantRecordsTest {
             });
         }
 
-        List<ConsumerRecord<String, String>> letters = clients.consume("dlq." + topic, 3);
-        assertThat(letters).extracting(ConsumerRecord::value).containsExactly("value", null, "value");
-        assertThat(letters.get(1).headers().lastHeader(DeadLetterHeaders.CHECKSUM))
-                .isNotNull();
-        assertThat(letters.get(1).headers().lastHeader(DeadLetterHeaders.HEADER_COUNT))
-                .isNull();
+        assertThat(Clients.values(clients.consume("dlq." + topic, 2))).containsExactly("value", "value");
+        Await.until("the group reports the giant", () -> new Cli(clients)
+                .out("group describe " + topic)
+                .contains("cannot write the dead letter of offset 1"));
     }
 
     @Test

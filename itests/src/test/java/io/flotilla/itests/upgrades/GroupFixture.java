@@ -73,7 +73,7 @@ record GroupFixture(Clients clients) {
             assertThat(cli.out("group describe " + PAUSED + protocol)).containsPattern("The group is paus(ed|ing)");
         }
         cli.out("topic trim " + JOBS + " --all");
-        cli.out("group redrive " + WORKERS + " --yes");
+        cli.out("group redrive " + WORKERS + " --yes --allow-duplicates");
         assertThat(clients.consumeAll(JOBS)).singleElement().satisfies(job -> {
             assertThat(job.value()).isEqualTo("job");
             assertThat(job.headers().lastHeader("trace").value()).containsExactly(7);

@@ -14,6 +14,7 @@ import io.flotilla.log.remote.format.ObjectScan;
 import io.flotilla.log.remote.format.Piece;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
@@ -139,7 +140,8 @@ final class BackupOracle {
 
     /** The replica's loop has run. */
     void look(Replica replica, String clusterId) {
-        if (!replica.config().tiering().backup() || replica.name().startsWith("__")) {
+        if (!replica.config().tiering().backup()
+                || (replica.name().startsWith("__") && !BuiltInDeadLetterTopic.includes(replica.topic()))) {
             return;
         }
         Truth truth = truths.computeIfAbsent(replica.id(), id -> new Truth(replica, clusterId));

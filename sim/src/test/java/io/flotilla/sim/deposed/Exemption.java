@@ -47,6 +47,7 @@ import static io.flotilla.wire.frame.ApiKey.FINISH_RESTORE;
 import static io.flotilla.wire.frame.ApiKey.FORCE_REPLICA;
 import static io.flotilla.wire.frame.ApiKey.FORWARD;
 import static io.flotilla.wire.frame.ApiKey.GET_TELEMETRY_SUBSCRIPTIONS;
+import static io.flotilla.wire.frame.ApiKey.HAS_OTHER_READERS;
 import static io.flotilla.wire.frame.ApiKey.HEARTBEAT;
 import static io.flotilla.wire.frame.ApiKey.JOIN_GROUP;
 import static io.flotilla.wire.frame.ApiKey.LEAVE_GROUP;
@@ -174,6 +175,7 @@ enum Exemption {
             DESCRIBE_REMOTE,
             DESCRIBE_MIRRORS,
             DESCRIBE_TABLES,
+            HAS_OTHER_READERS,
             LIST_BLOCKED_QUEUES),
 
     /** It reads a range of committed records, which no successor changes. */

@@ -32,6 +32,7 @@ class DeadLetterRightsTest {
 
     @Test
     void namingATopicNeedsWriteOnIt() {
+        grant(READ, ResourceType.GROUP, GROUP);
         grant(WRITE, ResourceType.TOPIC, "sales.dlq");
 
         assertThat(List.of(set(user, NAME, "dlq.jobs"), replace(Map.of(NAME, "dlq.jobs"))))
@@ -42,6 +43,7 @@ class DeadLetterRightsTest {
     @Test
     void aTopicThatTheBrokerWouldCreateNeedsCreate() {
         setOnBrokers("errors.deadletterqueue.auto.create.topics.enable", "true");
+        grant(READ, ResourceType.GROUP, GROUP);
         grant(WRITE, ResourceType.TOPIC, "*");
         cluster.topic("existing");
 
@@ -53,6 +55,7 @@ class DeadLetterRightsTest {
 
     @Test
     void storedSettingsMayBeRepeatedAndEndedButNotWidened() {
+        assertThat(set(cluster.admin, COPY, "false")).isNull();
         assertThat(set(cluster.admin, NAME, "dlq.jobs")).isNull();
         assertThat(set(user, NAME, "dlq.jobs")).isNull();
         assertThat(set(user, COPY, "true")).contains("needs WRITE");
@@ -75,11 +78,10 @@ class DeadLetterRightsTest {
                 .isEmpty());
         grant(WRITE, ResourceType.TOPIC, "mine");
 
-        assertThat(set(user, COPY, "true")).isNull();
         assertThat(set(user, NAME, "mine")).endsWith("needs READ on group 'workers'");
         grant(READ, ResourceType.GROUP, GROUP);
         assertThat(replace(Map.of(NAME, "mine", COPY, "true"))).endsWith("READ on every topic that the group reads");
-        assertThat(replace(Map.of(NAME, "mine"))).isNull();
+        assertThat(replace(Map.of(NAME, "mine", COPY, "false"))).isNull();
         grant(DESCRIBE, ResourceType.TOPIC, "salaries");
         assertThat(set(user, COPY, "true")).endsWith("needs READ on topic 'salaries'");
         grant(READ, ResourceType.TOPIC, "salaries");

@@ -2,7 +2,9 @@ package io.flotilla.sim.security;
 
 import static io.flotilla.broker.security.acl.Operation.DELETE;
 import static io.flotilla.broker.security.acl.Operation.DESCRIBE;
+import static io.flotilla.broker.security.acl.Operation.DESCRIBE_CONFIGS;
 import static io.flotilla.broker.security.acl.Operation.READ;
+import static io.flotilla.broker.security.acl.Operation.WRITE;
 import static io.flotilla.sim.security.RequiredRights.group;
 import static io.flotilla.sim.security.RequiredRights.row;
 import static io.flotilla.sim.security.RequiredRights.topic;
@@ -16,6 +18,7 @@ import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeLagRequest;
 import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.HasOtherReadersRequest;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import java.util.List;
@@ -46,6 +49,11 @@ final class ShareGroupRights {
                         group(DESCRIBE),
                         topic(DESCRIBE)),
                 row("DescribeQueue", (topic, version) -> new DescribeQueueRequest("idle-queue"), group(DESCRIBE)),
+                row(
+                        "HasOtherReaders",
+                        (topic, version) -> new HasOtherReadersRequest("idle-queue", topic.name()),
+                        group(DESCRIBE_CONFIGS),
+                        topic(WRITE)),
                 row(
                         "DescribeLag",
                         (topic, version) -> new DescribeLagRequest(List.of("idle-queue"), ""),

@@ -101,11 +101,15 @@ class RedriveTest {
                         letter(name, -1, "junk")));
         succeeds("group seek audit --create consumer --topic @ --to-end");
 
-        assertThat(succeeds("group redrive @")).contains("to send 2 jobs", "these jobs too: audit", "read_committed");
+        assertThat(succeeds("group redrive @"))
+                .contains("to send 2 jobs", "these jobs too: audit", "--allow-duplicates");
+        assertThat(run("group redrive @ --yes --to @")).isOne();
+        assertThat(run("group redrive @ --yes")).isOne();
+        assertThat(cli.err()).contains("these jobs too: audit", "--allow-duplicates");
         assertThat(jobsFrom(3)).isEmpty();
         assertThat(succeeds("group list")).doesNotContain(name + ".flotilla-redrive");
 
-        assertThat(succeeds("group redrive @ --yes")).containsPattern("2 +0 +0 +1\nSent 2 jobs");
+        assertThat(succeeds("group redrive @ --yes --allow-duplicates")).containsPattern("2 +0 +0 +1\nSent 2 jobs");
         assertThat(run("group delete --regex @.* --yes")).isZero();
         assertThat(succeeds("group redrive @ --yes")).contains("no dead letters");
         assertThat(jobsFrom(3)).containsExactly("c", "a");
@@ -183,7 +187,7 @@ class RedriveTest {
                         letter(name, 99, "e")));
         succeeds("topic trim @ --partition 1 --before-offset 3");
 
-        assertThat(succeeds("group redrive @ --yes")).contains("Without headers: 3 jobs", "Skipped: 2 letters");
+        assertThat(loses("group redrive @ --yes")).contains("Without headers: 3 jobs", "Skipped: 2 letters");
         assertThat(jobsFrom(4)).containsExactly("a", "d", "e");
     }
 
@@ -197,6 +201,7 @@ class RedriveTest {
 
     @Test
     void aTopicWithANewIdSuppliesOnlyTheRecordsThatFailed() throws Exception {
+        succeeds("group alter @ -c errors.deadletterqueue.copy.record.enable=false");
         long time = System.currentTimeMillis() - 60_000;
         reject(jobAt(time, "restored"), jobAt(time, "lost"), jobAt(time, "daily"));
         recreateTopic();
@@ -205,7 +210,7 @@ class RedriveTest {
         assertThat(succeeds("consume dlq.@ --from-beginning -n 1 --json"))
                 .contains(topicId)
                 .doesNotContain("restored");
-        assertThat(succeeds("group redrive @ --yes")).contains("Skipped: 2 letters");
+        assertThat(loses("group redrive @ --yes")).contains("Skipped: 2 letters");
         assertThat(jobsFrom(3)).containsExactly("restored");
     }
 
@@ -217,7 +222,7 @@ class RedriveTest {
         headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, DeadLetterHeaders.checksum(lost)));
         produce("dlq." + name, Stream.of(new NewRecord(null, null, headers, 0, null)));
 
-        assertThat(succeeds("group redrive @ --yes --unverified send")).contains("Skipped: 1 letter", "Sent 0 jobs");
+        assertThat(loses("group redrive @ --yes --unverified send")).contains("Skipped: 1 letter", "Sent 0 jobs");
     }
 
     @Test
@@ -253,7 +258,6 @@ class RedriveTest {
 
     @Test
     void aCopyKeepsItsHeadersEvenIfTheyLookLikeTheBrokers() throws Exception {
-        succeeds("group alter @ -c errors.deadletterqueue.copy.record.enable=true");
         reject(new NewRecord(null, null, List.of(RecordHeader.of(DeadLetterHeaders.TOPIC, "elsewhere")), 1, null));
         recreateTopic();
 
@@ -262,7 +266,7 @@ class RedriveTest {
     }
 
     @Test
-    void aDefaultGroupGetsEachJobOnceAfterAnAbort() {
+    void aGroupThatReadsAbortedRecordsGetsEachJobOnceAfterAnAbort() {
         abortAndRedrive("read_uncommitted");
     }
 
@@ -272,19 +276,20 @@ class RedriveTest {
     }
 
     private void abortAndRedrive(String isolation) {
+        succeeds("group alter @ -c share.isolation.level=" + isolation);
         String large = "x".repeat(2_000);
         produce(
                 "dlq." + name,
                 Stream.of(
                         letter(name, 50, "a"), letter(name, 51, "a"), letter(name, 52, large), letter(name, 53, "a")));
-        Redrive.Options options = new Redrive.Options(name, Partitioning.JAVA, false, Redrive.Unverified.STOP, false);
+        Redrive.Options options =
+                new Redrive.Options(name, Partitioning.JAVA, false, false, Redrive.Unverified.STOP, false);
         try (Redrive first = new Redrive(client, DeadLetterQueue.of(client, name), options, warning -> {})) {
             // The redrive has read the old limit, so it fails in the middle of its transaction.
             succeeds("topic alter @ -c max.message.bytes=1000");
             assertThatThrownBy(first::step).hasMessageContaining("MESSAGE_TOO_LARGE");
         }
         succeeds("topic alter @ -c max.message.bytes=8000");
-        succeeds("group alter @ -c share.isolation.level=" + isolation);
         succeeds("group redrive @ --yes");
 
         assertThat(succeeds("consume @ --from-beginning --until-end --isolation " + isolation)
@@ -350,6 +355,7 @@ class RedriveTest {
         List<String> jobs = deadJobs(
                 List.of("small", new Random(1).ints(1_000).boxed().toList().toString()));
         succeeds("topic alter @ -c max.message.bytes=1000");
+        succeeds("group alter @ -c share.isolation.level=read_uncommitted");
 
         assertThat(run("group redrive @ --yes")).isOne();
         assertThat(cli.err()).contains("letter at offset 1", "--to-offset 2", "Stopped after 1 job", "read_committed");
@@ -484,6 +490,20 @@ class RedriveTest {
         assertThat(visitor.get("/group?id=" + name).body()).contains("<dt>Ready</dt><dd>", "<dt>Dead</dt><dd>0</dd>");
     }
 
+    @Test
+    void theConsoleRepeatsRecordsOnlyOnceTheUserAcceptsThat() throws IOException {
+        deadJobs(List.of("a"));
+        succeeds("group seek reports --create consumer --topic @ --to-end");
+        ConsoleFixture.Visitor visitor = fixture.visitor(fixture.startConsole(Map.of()));
+        String page = "/group/dead-letters?id=" + name;
+
+        assertThat(visitor.get(page + "&preview=1").body()).contains("name=\"duplicates\"");
+        assertThat(visitor.submit(page, "confirm=" + name).body()).contains("these jobs too: reports");
+        assertThat(jobsFrom(1)).isEmpty();
+        visitor.submit(page, "duplicates=1&confirm=" + name);
+        assertThat(jobsFrom(1)).containsExactly("a");
+    }
+
     private KafkaShareConsumer<String, String> worker() {
         KafkaShareConsumer<String, String> worker = new KafkaShareConsumer<>(
                 Map.of(
@@ -546,7 +566,7 @@ class RedriveTest {
         return new Redrive(
                 client,
                 DeadLetterQueue.of(client, name),
-                new Redrive.Options(null, Partitioning.JAVA, false, Redrive.Unverified.STOP, false),
+                new Redrive.Options(null, Partitioning.JAVA, false, false, Redrive.Unverified.STOP, false),
                 warning -> {});
     }
 
@@ -594,6 +614,13 @@ class RedriveTest {
 
     private String succeeds(String command) {
         assertThat(run(command)).as(cli::err).isZero();
+        return cli.out();
+    }
+
+    /** Runs a redrive that passes letters whose jobs are gone. */
+    private String loses(String command) {
+        assertThat(run(command)).isOne();
+        assertThat(cli.err()).contains("could not return");
         return cli.out();
     }
 

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,6 +102,13 @@ final class TeamCluster implements AutoCloseable {
     KafkaClient connect(String user) {
         return KafkaClient.connect(
                 address(), new CommandConfig(config(user)).security(warning -> {}), 30_000, failure -> false);
+    }
+
+    /** Returns a user's properties for Kafka's clients, in a map that the caller may change. */
+    Map<String, Object> clientProperties(String user) {
+        Map<String, Object> properties = new HashMap<>(new CommandConfig(config(user)).properties());
+        properties.put("ssl.truststore.type", "PEM");
+        return properties;
     }
 
     /** Starts a console, and logs a user in. */

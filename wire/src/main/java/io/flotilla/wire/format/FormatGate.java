@@ -92,7 +92,9 @@ public enum FormatGate {
     /** Every leader spares the objects of superseded histories, and the keys of revisions end with the broker's start time. */
     SUPERSEDED_HISTORIES(8),
     /** Every broker lists the positions of readers without a group. */
-    FETCH_POSITIONS(9);
+    FETCH_POSITIONS(9),
+    /** Every broker gives a built-in dead-letter topic the ACLs of its source, and hides it from pattern subscribers. */
+    BUILT_IN_DEAD_LETTERS(9);
 
     private final int since;
 

@@ -22,7 +22,6 @@ public final class RecordCopy implements FieldSink {
     private final List<RecordHeader> headers = new ArrayList<>();
     private @Nullable ByteBuf key;
     private @Nullable ByteBuf value;
-    private boolean hasKeyAndValue;
     private long heapBytes;
 
     /** The field that is being filled. */
@@ -46,10 +45,7 @@ public final class RecordCopy implements FieldSink {
         filled = 0;
         switch (field) {
             case KEY -> key = view(length);
-            case VALUE -> {
-                value = view(length);
-                hasKeyAndValue = true;
-            }
+            case VALUE -> value = view(length);
             case HEADER_NAME -> {}
             case HEADER_VALUE -> headers.add(new RecordHeader(new String(previous, UTF_8), view(length)));
         }
@@ -72,18 +68,13 @@ public final class RecordCopy implements FieldSink {
         return heapBytes <= maxHeapBytes;
     }
 
-    /** Whether the key and the value fitted. */
-    public boolean hasKeyAndValue() {
-        return hasKeyAndValue;
-    }
-
     /** What the whole record takes, or would take. */
     long heapBytes() {
         return heapBytes;
     }
 
-    /** Returns the record, without headers unless it {@link #isWhole}. Call only if it {@link #hasKeyAndValue}. */
+    /** Returns the record. Call only if it {@link #isWhole}. */
     public Record toRecord(long offset, long timestamp) {
-        return new Record(offset, timestamp, key, value, isWhole() ? headers : List.of());
+        return new Record(offset, timestamp, key, value, headers);
     }
 }

@@ -149,7 +149,7 @@ public final class DescribeTopicPartitionsHandler
         return Topic.builder()
                 .name(topic.name())
                 .topicId(topic.id())
-                .isInternal(topic.internal())
+                .isInternal(topic.flaggedInternal())
                 .partitions(partitions)
                 .topicAuthorizedOperations(operations)
                 .build();

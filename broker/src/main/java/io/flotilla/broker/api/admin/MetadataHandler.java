@@ -247,7 +247,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
                 MetadataResponse.Topic.builder()
                         .name(topic.name())
                         .topicId(topic.id())
-                        .isInternal(topic.internal())
+                        .isInternal(topic.flaggedInternal())
                         .partitions(partitions));
     }
 

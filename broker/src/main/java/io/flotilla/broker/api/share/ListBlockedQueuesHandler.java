@@ -16,14 +16,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** ListBlockedQueues (32063), for Flotilla's commands: the share partitions led here whose dead letters cannot be written, and why. */
+/** ListBlockedQueues (32063), for Flotilla's commands: the share partitions led here whose dead letters cannot be written, and the letters that wait for a redrive. */
 public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueuesRequest, ListBlockedQueuesResponse> {
     private final SharePartitions partitions;
     private final MetadataCache metadata;
+    private final KeptLetters keptLetters;
 
-    public ListBlockedQueuesHandler(SharePartitions partitions, MetadataCache metadata) {
+    public ListBlockedQueuesHandler(SharePartitions partitions, MetadataCache metadata, KeptLetters keptLetters) {
         this.partitions = partitions;
         this.metadata = metadata;
+        this.keptLetters = keptLetters;
     }
 
     @Override
@@ -42,8 +44,12 @@ public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueues
                         new Queue(key.groupId(), topic.name(), key.partition().partition(), cause));
             }
         });
-        return CompletableFuture.completedFuture(
-                ListBlockedQueuesResponse.builder().queues(queues).build());
+        return keptLetters
+                .count(topic -> isVisible(context.permissions(), topic.group(), topic.source()))
+                .thenApply(kept -> ListBlockedQueuesResponse.builder()
+                        .queues(queues)
+                        .kept(kept)
+                        .build());
     }
 
     /** DESCRIBE on the cluster already shows every group (ListGroups) and every partition (DescribeReplicas). */

@@ -67,7 +67,7 @@ public final class GroupKeys {
 
     public static final GroupKey<String> SHARE_ISOLATION =
             plain(Property.oneOf("share.isolation.level", "read_committed", "read_uncommitted")
-                    .byDefault("read_uncommitted")
+                    .byDefault("read_committed")
                     .doc("Whether a share group skips aborted records and waits for open transactions."));
 
     public static final GroupKey<Boolean> SHARE_RENEW = plain(Property.bool("share.renew.acknowledge.enable")
@@ -103,13 +103,13 @@ public final class GroupKeys {
                             text -> text)
                     .byDefault("")
                     .doc(
-                            "The topic for records that a share group rejects or gives up on. Empty for none. Naming it needs the right to write to it."));
+                            "The topic for records that a share group rejects or gives up on. Naming it needs the right to write to it. If empty, a built-in topic keeps the records that run out of deliveries."));
 
     public static final GroupKey<Boolean> DEAD_LETTER_COPY = plain(
             Property.bool("errors.deadletterqueue.copy.record.enable")
                     .byDefault("false")
                     .doc(
-                            "Whether a dead letter carries the record's key, value and headers, or only says where the record is."));
+                            "Whether a dead letter carries the record's key, value and headers, or only says where the record is. Naming a dead-letter topic sets this to true, unless you set it."));
 
     public static final GroupKey<Integer> STREAMS_STANDBYS = standbys();
 

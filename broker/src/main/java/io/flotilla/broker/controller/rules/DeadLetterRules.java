@@ -24,6 +24,21 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record DeadLetterRules(
         MetadataState state, ConfigLayers layers, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
+    private static final String COPYING =
+            "Copying records into dead letters, which " + GroupKeys.DEAD_LETTER_COPY.name() + "=false turns off,";
+
+    /**
+     * Turns copies on in {@code after} if a user names a dead-letter topic and does not decide about them. The key's own default stays
+     * false, because nobody has checked who reads a topic that an earlier release accepted without copies.
+     */
+    public void copyByDefault(Map<String, String> before, Map<String, String> after) {
+        String name = GroupKeys.DEAD_LETTER_TOPIC.value(after, layers);
+        String copy = GroupKeys.DEAD_LETTER_COPY.name();
+        boolean renamed = !name.equals(GroupKeys.DEAD_LETTER_TOPIC.value(before, layers));
+        if (!name.isEmpty() && (renamed || before.containsKey(copy))) {
+            after.putIfAbsent(copy, "true");
+        }
+    }
 
     /**
      * Checks settings that {@link ConfigRules} accepted, and throws {@link Refusal}. Only a new topic and the start of copying count, so
@@ -63,9 +78,7 @@ public record DeadLetterRules(
     /** The right on the group stands for the topics that it has yet to read. */
     private void authorizeCopying(String group) {
         if (!sender.check(Operation.READ, ResourceType.GROUP, group)) {
-            throw new Refusal(
-                    ErrorCode.GROUP_AUTHORIZATION_FAILED,
-                    "Copying records into dead letters needs READ on group '" + group + "'");
+            throw new Refusal(ErrorCode.GROUP_AUTHORIZATION_FAILED, COPYING + " needs READ on group '" + group + "'");
         }
         Set<UUID> ids = sourceTopics.get(group);
         if (ids == null) {
@@ -78,7 +91,7 @@ public record DeadLetterRules(
             if (topic != null && !sender.check(Operation.READ, ResourceType.TOPIC, topic.name())) {
                 throw new Refusal(
                         ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                        "Copying records into dead letters needs READ on "
+                        COPYING + " needs READ on "
                                 + (sender.has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())
                                         ? "topic '" + topic.name() + "'"
                                         : "every topic that the group reads"));

@@ -9,6 +9,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.names.StateTopics;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +30,14 @@ public final class ProtectionRules {
         }
     }
 
-    /** Adds the cluster's default to the settings of a new topic. It would fill the disks with the topics that Kafka Streams purges. */
+    /** Adds the cluster's default to the settings of a new topic. It would fill the disks with the topics that Kafka Streams or a redrive purges. */
     public static void addDefault(
             String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
         if (layers.value(BrokerProperties.DEFAULT_DELETION_PROTECTION)
                 && features.allows(FormatGate.DELETION_PROTECTION)
                 && !configs.containsKey(DeletionProtection.NAME)
                 && !TopicNames.isInternal(topic)
+                && !BuiltInDeadLetterTopic.includes(topic)
                 && !StateTopics.isPurgedByStreams(topic)) {
             configs.put(DeletionProtection.NAME, "true");
             if (features.allows(FormatGate.SETTINGS_OF_FORMAT_6)) {

@@ -6,6 +6,7 @@ import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.DescribeTopicRulesResponse;
 import java.util.Collections;
 import java.util.HashMap;
@@ -121,13 +122,14 @@ public final class RuleTotals {
         }
     }
 
-    /** Returns the account of the first rule that matches. No rule decides the brokers' own topics. */
+    /** Returns the account of the first rule that matches. A built-in dead-letter topic counts with its source; no rule decides the brokers' other topics. */
     Optional<Account> accountOf(String topic) {
         if (TopicNames.isInternal(topic) || topic.equals(TopicNames.SCHEMAS)) {
             return Optional.empty();
         }
+        String name = BuiltInDeadLetterTopic.sourceOrSelf(topic);
         return accounts.stream()
-                .filter(account -> account.rule.regex().matches(topic))
+                .filter(account -> account.rule.regex().matches(name))
                 .findFirst();
     }
 

@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.RefusalPhrases;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,8 +69,11 @@ public final class TopicPolicy {
         }
     }
 
-    /** Checks a new topic, given the replicas of each partition. */
+    /** Checks a new topic, given the replicas of each partition. A built-in dead-letter topic passes, or its queue would stop. */
     public Approval checkNew(String topic, List<List<Integer>> replicas, Map<String, String> settings) {
+        if (replicas.size() == 1 && BuiltInDeadLetterTopic.includes(topic)) {
+            return () -> {};
+        }
         int factor = replicas.get(0).size();
         return check(
                 topic,

@@ -2,6 +2,9 @@ package io.flotilla.broker.features.coordinators;
 
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.WaitingFetches;
+import io.flotilla.broker.api.share.GroupPositions;
+import io.flotilla.broker.api.share.HasOtherReadersHandler;
+import io.flotilla.broker.api.share.KeptLetters;
 import io.flotilla.broker.api.share.ListBlockedQueuesHandler;
 import io.flotilla.broker.api.share.ShareAcknowledgeHandler;
 import io.flotilla.broker.api.share.ShareFetchHandler;
@@ -59,11 +62,9 @@ public final class ShareComponent implements Component {
                         new LogThrottle(clock)),
                 heap);
         ShareSessions sessions = new ShareSessions(config.get(ShareProperties.MAX_SESSIONS), heap, partitions::release);
-        ShareRequests requests = new ShareRequests(
-                parts.gate(Feature.SHARE_GROUPS, 1),
-                new Partitions(parts.metadata(), parts.leaders(), parts.replicas()),
-                partitions,
-                sessions);
+        Partitions local = new Partitions(parts.metadata(), parts.leaders(), parts.replicas());
+        GroupPositions positions = new GroupPositions(parts.view(), parts.controller());
+        ShareRequests requests = new ShareRequests(parts.gate(Feature.SHARE_GROUPS, 1), local, partitions, sessions);
         this.handlers = List.of(
                 new ShareFetchHandler(
                         requests,
@@ -72,7 +73,8 @@ public final class ShareComponent implements Component {
                         parts.quotas(),
                         parts.environment().clock()),
                 new ShareAcknowledgeHandler(requests),
-                new ListBlockedQueuesHandler(partitions, parts.metadata()));
+                new ListBlockedQueuesHandler(partitions, parts.metadata(), new KeptLetters(local, positions)),
+                new HasOtherReadersHandler(positions));
         parts.metrics().gauge("flotilla_share_sessions", "Open share sessions").follow(sessions::size);
         parts.metrics()
                 .gauge("flotilla_share_partitions", "Share partitions in use that this broker leads")

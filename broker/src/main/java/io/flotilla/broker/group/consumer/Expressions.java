@@ -9,8 +9,10 @@ import io.flotilla.broker.group.membership.Trait;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ConsumerGroupRegularExpressionValue;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +67,11 @@ final class Expressions {
             }
         }
         change.onFinish(() -> {
-            CompletableFuture<List<String>> search = caller.regexes()
-                    .filter(regex, image.topics().stream().map(TopicInfo::name).iterator(), caller.mayDescribe());
+            Iterator<String> names = image.topics().stream()
+                    .map(TopicInfo::name)
+                    .filter(name -> !BuiltInDeadLetterTopic.includes(name))
+                    .iterator();
+            CompletableFuture<List<String>> search = caller.regexes().filter(regex, names, caller.mayDescribe());
             Scan scan = new Scan(image.offset(), now);
             searches.put(key, search);
             var unused = search.whenComplete(

@@ -155,7 +155,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
         List<String> names = image.mirrors().topicsOf(request.link()).stream()
                 .map(mirror -> image.topic(mirror.topicId()).name())
                 .toList();
-        return services.matching(request.link(), request.topics(), names)
+        return services.matchingTopics(request.link(), request.topics(), names)
                 .thenApply(Set::copyOf)
                 .thenCompose(selected -> apply(action, request, selected::contains));
     }

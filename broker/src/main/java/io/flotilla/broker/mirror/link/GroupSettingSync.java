@@ -149,7 +149,7 @@ final class GroupSettingSync {
         IncrementalAlterConfigsRequest request = new IncrementalAlterConfigsRequest(
                 List.of(new IncrementalAlterConfigsRequest.Resource(ConfigResource.GROUP, id, changes)), false);
         return round.services()
-                .run(controller -> controller.alterConfigs(request))
+                .run(controller -> controller.mirrorConfigs(request))
                 .thenCompose(response -> {
                     String refusal = response.responses().get(0).errorMessage();
                     if (refusal != null && changes.size() > 1) {

@@ -221,7 +221,7 @@ final class GroupSync {
     private CompletableFuture<Void> reportMissing(GroupTopics topics) {
         MirrorLink link = round.link();
         return round.services()
-                .matching(link.name(), link.topics(), round.source().names())
+                .matchingTopics(link.name(), link.topics(), round.source().names())
                 .thenApply(matching ->
                         MissingTopics.describe(round.image(), link.name(), link.topics(), Set.copyOf(matching), topics))
                 .thenAccept(missing ->

@@ -117,7 +117,7 @@ final class Inspection {
 
     private CompletableFuture<Result> inspect(SourceView source) {
         String pattern = Objects.requireNonNullElse(request.topics(), existing == null ? ".*" : existing.topics());
-        return services.matching(link, pattern, source.names()).thenCompose(topics -> checkReading(
+        return services.matchingTopics(link, pattern, source.names()).thenCompose(topics -> checkReading(
                         source, pattern, topics)
                 .thenRun(() -> MissingSchemas.describe(image, link, pattern, source, topics)
                         .ifPresent(clause -> warnings.add(0, "The " + clause)))

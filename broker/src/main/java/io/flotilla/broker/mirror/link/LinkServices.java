@@ -20,9 +20,11 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiRequest;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +77,17 @@ public record LinkServices(
                             return found;
                         },
                         loop);
+    }
+
+    /** Like {@link #matching}, but a built-in dead-letter topic goes with its source, whatever its own name. */
+    CompletableFuture<List<String>> matchingTopics(String link, String regex, Collection<String> names) {
+        List<String> sources = names.stream()
+                .map(BuiltInDeadLetterTopic::sourceOrSelf)
+                .distinct()
+                .toList();
+        return matching(link, regex, sources).thenApply(Set::copyOf).thenApply(matched -> names.stream()
+                .filter(name -> matched.contains(BuiltInDeadLetterTopic.sourceOrSelf(name)))
+                .toList());
     }
 
     <R> CompletableFuture<R> onLoop(CompletableFuture<R> future) {

@@ -32,7 +32,7 @@ final class OutputSurvey {
     /** The result covers every record that the source committed before the call, also in topics that are newer than the round. */
     CompletableFuture<UnsavedRecords> run() {
         return SourceView.read(round.source().cluster()).thenCompose(source -> round.services()
-                .matching(round.link().name(), round.link().topics(), source.names())
+                .matchingTopics(round.link().name(), round.link().topics(), source.names())
                 .thenCompose(matching -> survey(source, matching)));
     }
 

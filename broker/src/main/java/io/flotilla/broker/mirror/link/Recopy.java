@@ -63,9 +63,9 @@ final class Recopy {
     }
 
     private CompletableFuture<Void> plan(SourceView source) {
-        return services.matching(link.name(), link.topics(), source.names())
+        return services.matchingTopics(link.name(), link.topics(), source.names())
                 .thenCompose(names ->
-                        services.matching(link.name(), Objects.requireNonNullElse(request.topics(), ".*"), names))
+                        services.matchingTopics(link.name(), Objects.requireNonNullElse(request.topics(), ".*"), names))
                 .thenCompose(names -> source.mirrors()
                         .thenCompose(theirs -> Futures.inChunks(
                                 names, 10, chunk -> Futures.gather(chunk, name -> plan(source, name, theirs)))));

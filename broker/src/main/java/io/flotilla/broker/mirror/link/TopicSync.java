@@ -12,11 +12,14 @@ import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -44,7 +47,8 @@ final class TopicSync {
     }
 
     CompletableFuture<Void> run() {
-        return services.matching(link.name(), link.topics(), round.source().names())
+        return services.matchingTopics(
+                        link.name(), link.topics(), round.source().names())
                 .thenCompose(this::missing)
                 .thenCompose(missing -> {
                     List<String> names = Stream.concat(round.followed().keySet().stream(), missing.stream())
@@ -97,8 +101,17 @@ final class TopicSync {
                     }
                 }
             }
-            return missing;
+            return withoutOrphans(missing);
         });
+    }
+
+    /** A built-in dead-letter topic would otherwise show its jobs to the readers of another topic, or keep this cluster's jobs out. */
+    private List<String> withoutOrphans(List<String> missing) {
+        Set<String> copied = new HashSet<>(missing);
+        copied.addAll(round.followed().keySet());
+        return missing.stream()
+                .filter(name -> copied.contains(BuiltInDeadLetterTopic.sourceOrSelf(name)))
+                .toList();
     }
 
     private boolean awaitsRecopy(String name, MirrorPartitions theirs) {

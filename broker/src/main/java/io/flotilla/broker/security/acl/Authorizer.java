@@ -3,9 +3,12 @@ package io.flotilla.broker.security.acl;
 import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
+import io.flotilla.wire.message.RedriveGroups;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -79,9 +82,37 @@ public final class Authorizer {
         if (current == null) {
             return new Decision(false, Decision.Reason.NOT_LOADED);
         }
+        Optional<BuiltInDeadLetterTopic> builtIn =
+                type == ResourceType.TOPIC ? BuiltInDeadLetterTopic.parse(name) : Optional.empty();
+        if (builtIn.isPresent()) {
+            return decide(requester, operation, builtIn.get());
+        }
         AclSearch search = newSearch(requester, operation);
         current.search(search, type, name);
         return search.decision(allowsUnprotected);
+    }
+
+    /**
+     * A built-in dead-letter topic holds its source's records and names its group, so their ACLs decide instead of its own. Only brokers
+     * write to it, and whoever may move the redrive's position past letters may also delete them.
+     */
+    private Decision decide(Requester requester, Operation operation, BuiltInDeadLetterTopic topic) {
+        if (operation == Operation.WRITE || operation == Operation.CREATE) {
+            return new Decision(false, Decision.Reason.NO_MATCH);
+        }
+        boolean deletes = operation == Operation.DELETE;
+        Decision onGroup = deletes
+                ? decide(requester, Operation.READ, ResourceType.GROUP, RedriveGroups.of(topic.group()))
+                : decideSeeing(requester, topic.group());
+        return onGroup.allowed()
+                ? decide(requester, deletes ? Operation.READ : operation, ResourceType.TOPIC, topic.source())
+                : onGroup;
+    }
+
+    /** DESCRIBE on the cluster lists every group. */
+    private Decision decideSeeing(Requester requester, String group) {
+        Decision onCluster = decide(requester, Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+        return onCluster.allowed() ? onCluster : decide(requester, Operation.DESCRIBE, ResourceType.GROUP, group);
     }
 
     /** Whether the requester may perform the operation on at least one resource of the type. */
@@ -117,7 +148,8 @@ public final class Authorizer {
     }
 
     private List<Acl> aclsOf(String topic) {
-        return Objects.requireNonNullElse(acls.get(), Acls.NONE).select(AclFilter.covering(ResourceType.TOPIC, topic));
+        return Objects.requireNonNullElse(acls.get(), Acls.NONE)
+                .select(AclFilter.covering(ResourceType.TOPIC, BuiltInDeadLetterTopic.sourceOrSelf(topic)));
     }
 
     private static boolean lacks(List<Acl> acls, Acl wanted) {

@@ -19,12 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Builds one batch from the first of a list of dead letters, as many as fit. Used once; not thread-safe. */
 final class DeadLetterBatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterBatch.class);
+    /** Only its first letter makes a batch larger than this, so that letters take little heap however well their jobs compress. */
+    private static final int USUAL_MAX_BYTES = 1 << 20;
 
     /** Bounds the lengths and deltas of one record. */
     private static final int RECORD_OVERHEAD_BYTES = 32;
@@ -46,29 +45,9 @@ final class DeadLetterBatch implements AutoCloseable {
     /**
      * What is known of a letter's record.
      *
-     * @param copy has the fields that {@code detail} includes
+     * @param copy the whole record, or null if the letter only points to it
      */
-    private record Original(String checksum, @Nullable Record copy, Detail detail) {}
-
-    /** How much a letter says about its record. Each includes those before it. */
-    private enum Detail {
-        PLACE,
-        IDENTITY,
-        KEY_AND_VALUE,
-        HEADERS;
-
-        boolean includes(Detail other) {
-            return compareTo(other) >= 0;
-        }
-
-        Detail less() {
-            return switch (this) {
-                case HEADERS -> KEY_AND_VALUE;
-                case KEY_AND_VALUE -> IDENTITY;
-                case IDENTITY, PLACE -> PLACE;
-            };
-        }
-    }
+    private record Original(String checksum, @Nullable Record copy) {}
 
     /** The letters are in the order of their offsets. {@code maxBytes} and {@code compacted} describe the dead-letter topic. */
     DeadLetterBatch(Origin origin, List<DeadLetter> letters, int maxBytes, boolean compacted, long nowMs) {
@@ -82,14 +61,15 @@ final class DeadLetterBatch implements AutoCloseable {
     /** Adds the letters below an offset, whose records are gone or unreadable. */
     void addBelow(long offset) {
         while (isNextBelow(offset)) {
-            add(null, Detail.IDENTITY);
+            add(null);
         }
     }
 
     /**
      * Adds the letters up to the end of the source's batches, with the checksums of their records, and copies if asked.
      *
-     * @param maxCopyBytes the heap that one copy may take; the letter of a larger record omits its headers, or also its key and value
+     * @param maxCopyBytes the heap that one copy may take
+     * @throws LetterRefusedException if the first letter is too large for that, or for the topic
      */
     void addFrom(ByteBuf source, boolean copy, long maxCopyBytes) {
         BatchCursor cursor = new BatchCursor().wrap(source);
@@ -112,54 +92,46 @@ final class DeadLetterBatch implements AutoCloseable {
 
     private void addThrough(RecordReader record, boolean copy, long maxCopyBytes) {
         addBelow(record.offset());
-        if (isNextBelow(record.offset() + 1)) {
-            Original original = read(record, copy, maxCopyBytes);
-            if (copy && original.detail() != Detail.HEADERS) {
-                LOG.warn(
-                        "{}-{}: the dead letter for offset {} lacks all or part of its copy, which exceeds {} bytes. Add heap",
-                        origin.topic(),
-                        origin.partition(),
-                        record.offset(),
-                        maxCopyBytes);
-            }
-            add(original, original.detail());
+        if (!isNextBelow(record.offset() + 1)) {
+            return;
         }
-    }
-
-    private static Original read(RecordReader record, boolean copy, long maxCopyBytes) {
         DeadLetterHeaders.Checksum checksum = new DeadLetterHeaders.Checksum(record.timestamp());
         RecordCopy fields = new RecordCopy(maxCopyBytes);
         record.readFields(copy ? checksum.and(fields) : checksum);
-        if (!fields.hasKeyAndValue()) {
-            return new Original(checksum.text(), null, Detail.IDENTITY);
+        if (copy && !fields.isWhole()) {
+            endBefore("a copy of its record takes more than " + maxCopyBytes + " bytes of heap; add heap");
+        } else {
+            add(new Original(checksum.text(), copy ? fields.toRecord(record.offset(), record.timestamp()) : null));
         }
-        return new Original(
-                checksum.text(),
-                fields.toRecord(record.offset(), record.timestamp()),
-                fields.isWhole() ? Detail.HEADERS : Detail.KEY_AND_VALUE);
     }
 
     private boolean isNextBelow(long offset) {
         return !full && count() < letters.size() && letters.get(count()).offset() < offset;
     }
 
-    private void add(@Nullable Original original, Detail detail) {
-        Record copy = original != null && detail.includes(Detail.KEY_AND_VALUE) ? original.copy() : null;
+    private void add(@Nullable Original original) {
+        Record copy = original == null ? null : original.copy();
         ByteBuf key = copy == null ? null : copy.key();
         ByteBuf value = copy == null ? null : copy.value();
-        List<RecordHeader> headers = headers(original, detail);
-        long size = RECORD_OVERHEAD_BYTES + size(key == null ? standInKey() : key) + size(value);
+        List<RecordHeader> headers = headers(original);
+        long size =
+                builder.sizeInBytes() + RECORD_OVERHEAD_BYTES + size(key == null ? standInKey() : key) + size(value);
         for (RecordHeader header : headers) {
             size += HEADER_OVERHEAD_BYTES + ByteBufUtil.utf8Bytes(header.key()) + size(header.value());
         }
-        if (builder.sizeInBytes() + size <= maxBytes || detail == Detail.PLACE) {
+        if (size <= (count() == 0 ? maxBytes : Math.min(maxBytes, USUAL_MAX_BYTES))) {
             append(key, value, headers);
-        } else if (count() == 0) {
-            // Too large for the topic, even alone.
-            add(original, detail.less());
         } else {
-            full = true;
+            endBefore("it needs a max.message.bytes and segment.bytes of " + size + " or more in that topic");
         }
+    }
+
+    /** Leaves the next letter to the next batch, or refuses it if it does not even fit alone. A partial copy could not return its job. */
+    private void endBefore(String problem) {
+        if (count() == 0) {
+            throw new LetterRefusedException(problem);
+        }
+        full = true;
     }
 
     private void append(@Nullable ByteBuf key, @Nullable ByteBuf value, List<RecordHeader> headers) {
@@ -185,16 +157,14 @@ final class DeadLetterBatch implements AutoCloseable {
         return bytes == null ? 0 : bytes.readableBytes();
     }
 
-    private List<RecordHeader> headers(@Nullable Original original, Detail detail) {
+    private List<RecordHeader> headers(@Nullable Original original) {
         List<RecordHeader> headers = new ArrayList<>(kafkaHeaders(letters.get(count())));
-        if (detail.includes(Detail.IDENTITY)) {
-            headers.add(RecordHeader.of(DeadLetterHeaders.TOPIC_ID, Identifiers.text(origin.topicId())));
-        }
-        if (original != null && detail.includes(Detail.IDENTITY)) {
+        headers.add(RecordHeader.of(DeadLetterHeaders.TOPIC_ID, Identifiers.text(origin.topicId())));
+        if (original != null) {
             headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, original.checksum()));
         }
         Record copy = original == null ? null : original.copy();
-        if (copy != null && detail.includes(Detail.HEADERS)) {
+        if (copy != null) {
             headers.add(RecordHeader.of(
                     DeadLetterHeaders.HEADER_COUNT,
                     Integer.toString(copy.headers().size())));

@@ -9,11 +9,13 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
@@ -85,15 +87,15 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         if (problem != null) {
             return failure(problem);
         }
-        if (target == null) {
-            return create(topic, layers);
-        }
         TopicInfo sourceTopic = image.topic(source.id().topicId());
         if (sourceTopic == null) {
             return failure("the source topic was deleted");
         }
+        if (target == null) {
+            return BuiltInDeadLetterTopic.includes(topic) ? createBuiltIn(topic) : createNamed(topic, layers);
+        }
         int maxBytes = Math.min(
-                (int) Math.min(TopicProperties.MAX_MESSAGE_BYTES.value(target.configs(), layers), maxHeapBytes),
+                TopicProperties.MAX_MESSAGE_BYTES.value(target.configs(), layers),
                 TopicProperties.SEGMENT_BYTES.value(target.configs(), layers));
         boolean compacted =
                 TopicProperties.CLEANUP_POLICY.value(target.configs(), layers).contains("compact");
@@ -150,17 +152,27 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         return failure.getCause() == null ? failure.getMessage() : rootMessage(failure.getCause());
     }
 
-    /** Always fails, and the next attempt finds the topic. */
-    private CompletionStage<Integer> create(String topic, ConfigLayers layers) {
+    private CompletionStage<Integer> createBuiltIn(String topic) {
+        return TopicNames.problem(topic) == null
+                ? create(TopicCreator.withDefaults(topic))
+                : failure("the names of the group and its topic are too long together; name a dead-letter topic");
+    }
+
+    private CompletionStage<Integer> createNamed(String topic, ConfigLayers layers) {
         if (!layers.value(ShareProperties.DEAD_LETTER_AUTO_CREATE)) {
             return failure("the topic does not exist; create it with " + ENABLE + "=true");
         }
-        CreateTopicsRequest.Topic request = CreateTopicsRequest.Topic.builder()
+        return create(CreateTopicsRequest.Topic.builder()
                 .name(topic)
                 .numPartitions(-1)
                 .replicationFactor((short) -1)
                 .configs(List.of(new CreateTopicsRequest.Config(ENABLE, "true")))
-                .build();
+                .build());
+    }
+
+    /** Always fails, and the next attempt finds the topic. */
+    private CompletionStage<Integer> create(CreateTopicsRequest.Topic request) {
+        String topic = request.name();
         return creator.create(List.of(request))
                 .thenCompose(results -> failure(
                         results.get(topic) == ErrorCode.NONE

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.share;
 
+import static io.flotilla.broker.replica.TestMetadata.TOPIC;
 import static io.flotilla.broker.share.Acknowledgement.Type.ACCEPT;
 import static io.flotilla.broker.share.Acknowledgement.Type.REJECT;
 import static io.flotilla.broker.share.Acknowledgement.Type.RELEASE;
@@ -16,6 +17,7 @@ import io.flotilla.wire.message.ShareFetchRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How deliveries end, and what survives a failure. */
@@ -182,6 +184,50 @@ final class AcknowledgeTest extends ShareFixture {
         deadLettersFail = false;
         cluster.await(() -> store.state(KEY).startOffset() == 2);
         assertThat(deadLetters).containsExactly(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
+    }
+
+    @Test
+    void withoutANamedTopicOnlyAnExhaustedRecordGetsALetter() {
+        config.put("share.delivery.count.limit", "2");
+        Member member = holding(2);
+        member.acknowledge(0, 1, RELEASE);
+        IntStream.range(0, 2).forEach(alone -> member.fetch());
+        member.acknowledge(0, 0, REJECT);
+        member.acknowledge(1, 1, RELEASE);
+
+        cluster.await(() -> store.state(KEY).startOffset() == 2);
+        assertThat(deadLetters).containsExactly(new DeadLetter(1, 2, false));
+        assertThat(deadLetterTopics).containsExactly("__dlq." + TOPIC + "..group");
+    }
+
+    @Test
+    void aSuccessorWithAHigherLimitDoesNotDiscardAnExhaustedRecordAsRejected() {
+        config.put("share.delivery.count.limit", "2");
+        deadLettersFail = true;
+        Member member = holding(1);
+        member.acknowledge(0, 0, RELEASE);
+        assertThat(member.fetch()).containsExactly("0-0#2");
+        member.acknowledge(0, 0, RELEASE);
+        cluster.await(() -> !blocked().isEmpty());
+
+        int next = leader % 3 + 1;
+        cluster.transfer(leader, next);
+        config.put("share.delivery.count.limit", "5");
+        assertThat(new Member(next).fetch()).containsExactly("0-0#3");
+    }
+
+    @Test
+    void aLeaderThatReturnsBeforeItsNextTickDeliversNothingThatItsSuccessorFinished() {
+        Member member = holding(1);
+        member.acknowledge(0, 0, RELEASE);
+        int next = leader % 3 + 1;
+        cluster.transfer(leader, next);
+        Member successor = new Member(next);
+        assertThat(successor.fetch()).containsExactly("0-0#2");
+        successor.acknowledge(0, 0, ACCEPT);
+        cluster.transfer(next, leader);
+
+        assertThat(member.fetch()).isEmpty();
     }
 
     @Test

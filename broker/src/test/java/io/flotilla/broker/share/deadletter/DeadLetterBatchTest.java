@@ -1,6 +1,7 @@
 package io.flotilla.broker.share.deadletter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.wire.record.Compression;
@@ -40,19 +41,26 @@ final class DeadLetterBatchTest {
     }
 
     @Test
-    void aCopyThatFitsOnlyWithoutItsHeadersKeepsItsValue() {
-        try (RecordBatchBuilder source = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
-            source.append(
-                    7,
-                    null,
-                    Unpooled.wrappedBuffer(new byte[] {'a'}),
-                    List.of(RecordHeader.of("h", "x".repeat(MAX_BYTES))));
-            Record letter = build(source.build(), 10).get(0);
+    void aLetterThatFitsOnlyWithoutItsHeadersIsRefused() {
+        assertThatThrownBy(() -> build(withHeaders(List.of(RecordHeader.of("h", "x".repeat(MAX_BYTES)))), 10))
+                .isInstanceOf(LetterRefusedException.class)
+                .hasMessageContaining("max.message.bytes");
+    }
 
-            assertThat(letter.valueText()).isEqualTo("a");
-            // Stored letters depend on this checksum.
-            assertThat(letter.headers()).endsWith(RecordHeader.of(DeadLetterHeaders.CHECKSUM, "98f05a2b"));
-        }
+    @Test
+    void storedLettersDependOnTheChecksum() {
+        Record record = new Record(
+                0,
+                7,
+                null,
+                Unpooled.wrappedBuffer(new byte[] {'a'}),
+                List.of(RecordHeader.of("h", "x".repeat(MAX_BYTES))));
+        assertThat(DeadLetterHeaders.checksum(record)).isEqualTo("98f05a2b");
+
+        ByteBuf source = withHeaders(List.of(RecordHeader.of("h", "x")));
+        String checksum = DeadLetterHeaders.checksum(
+                Records.list(new RecordBatch().wrap(source, 0), 1 << 20).get(0));
+        assertThat(build(source, 10).get(0).headers()).contains(RecordHeader.of(DeadLetterHeaders.CHECKSUM, checksum));
     }
 
     @Test
@@ -63,36 +71,30 @@ final class DeadLetterBatchTest {
     }
 
     @Test
-    void onlyTheLetterOfARecordThatIsTooLargeToCopyHasNoValue() {
-        assertThat(build(Batches.compressed(Compression.GZIP, "x".repeat(2 << 20), "a"), 10, 11))
-                .extracting(Record::valueText)
-                .containsExactly(null, "a");
+    void aRecordThatIsTooLargeForTheHeapIsRefused() {
+        assertThatThrownBy(() -> build(Batches.compressed(Compression.GZIP, "x".repeat(2 << 20), "a"), 10, 11))
+                .isInstanceOf(LetterRefusedException.class)
+                .hasMessageContaining("add heap");
     }
 
     @Test
-    void aCopyOmitsMillionsOfHeaders() {
-        try (RecordBatchBuilder source = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
-            source.compression(Compression.GZIP)
-                    .append(
-                            7,
-                            null,
-                            Unpooled.wrappedBuffer(new byte[] {'a'}),
-                            Collections.nCopies(8_000_000, RecordHeader.of("h", "")));
-            Record letter = build(source.build(), 10).get(0);
-
-            assertThat(letter.valueText()).isEqualTo("a");
-            assertThat(letter.headers()).extracting(RecordHeader::key).endsWith(DeadLetterHeaders.CHECKSUM);
-        }
+    void millionsOfHeadersCountAsHeap() {
+        assertThatThrownBy(() -> build(withHeaders(Collections.nCopies(8_000_000, RecordHeader.of("h", ""))), 10))
+                .hasMessageContaining("add heap");
     }
 
     @Test
-    void aRecordThatDoesNotFitWaitsForTheNextBatchAndThenGoesWithoutItsValue() {
-        String large = "x".repeat(MAX_BYTES);
-        assertThat(build(Batches.of("a", large, "c"), 10, 11, 12))
+    void aBatchEndsBeforeARecordThatDoesNotFit() {
+        assertThat(build(Batches.of("a", "x".repeat(MAX_BYTES), "c"), 10, 11, 12))
                 .extracting(Record::valueText)
                 .containsExactly("a");
-        assertThat(build(Batches.of("a", large, "c"), 11, 12))
-                .extracting(Record::valueText)
-                .containsExactly(null, "c");
+    }
+
+    private static ByteBuf withHeaders(List<RecordHeader> headers) {
+        try (RecordBatchBuilder source = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            return source.compression(Compression.GZIP)
+                    .append(7, null, Unpooled.wrappedBuffer(new byte[] {'a'}), headers)
+                    .build();
+        }
     }
 }

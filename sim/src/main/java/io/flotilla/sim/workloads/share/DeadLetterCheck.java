@@ -7,6 +7,7 @@ import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.Records;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one partition of the dead-letter topic. A record that nobody accepted must have its letter committed before the start offset
- * passes it, and only a record that was rejected or may have run out of deliveries may have one.
+ * passes it, and only a record that was rejected or may have run out of deliveries may have one. Letters stay, and a copy is whole.
  */
 @NullMarked
 final class DeadLetterCheck {
@@ -31,6 +32,7 @@ final class DeadLetterCheck {
     private final SimClient client;
     private final Directory directory;
     private final Partition partition;
+    private final boolean copies;
     private final Oracle oracle;
     private final Function<Partition, ShareLedger> ledgers;
 
@@ -49,11 +51,13 @@ final class DeadLetterCheck {
             SimClient client,
             int brokers,
             Partition partition,
+            boolean copies,
             Oracle oracle,
             Function<Partition, ShareLedger> ledgers) {
         this.client = client;
         this.directory = new Directory(client, brokers);
         this.partition = partition;
+        this.copies = copies;
         this.oracle = oracle;
         this.ledgers = ledgers;
     }
@@ -74,6 +78,9 @@ final class DeadLetterCheck {
     }
 
     private void poll() {
+        if (oracle.logStart(partition) > 0) {
+            client.world().fail(partition + " has deleted dead letters", null);
+        }
         if (position >= oracle.highWatermark(partition) || !directory.knows(partition)) {
             start();
             return;
@@ -101,6 +108,11 @@ final class DeadLetterCheck {
         firstLetters.putIfAbsent(origin, letter.offset());
         if (!ledgers.apply(source).mayBeDead(origin.offset())) {
             fail(origin, "has a dead letter, but nobody rejected it and it has deliveries left");
+        }
+        boolean whole =
+                letter.headers().stream().anyMatch(header -> header.key().equals(DeadLetterHeaders.HEADER_COUNT));
+        if (copies && !whole && origin.offset() >= oracle.logStart(source)) {
+            fail(origin, "has a dead letter without a whole copy");
         }
     }
 

@@ -13,6 +13,7 @@ import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -28,6 +29,7 @@ public final class DeadLetterWorkload implements Workload {
     public static final String TOPIC = "dlq." + ShareWorkload.GROUP;
 
     private static final String ENABLE = "errors.deadletterqueue.group.enable";
+    private static final String MAX_BYTES = "max.message.bytes";
     private static final String TOPIC_NAME = "errors.deadletterqueue.topic.name";
     private static final String COPY = "errors.deadletterqueue.copy.record.enable";
     private static final int LOOK_MS = 200;
@@ -59,18 +61,18 @@ public final class DeadLetterWorkload implements Workload {
         this.random = client.process().newGenerator();
         this.copies = random.nextInt(4) > 0;
         this.checks = IntStream.range(0, partitions)
-                .mapToObj(i ->
-                        new DeadLetterCheck(client, cluster.size(), new Partition(TOPIC, i), oracle, group::ledger))
+                .mapToObj(i -> new DeadLetterCheck(
+                        client, cluster.size(), new Partition(TOPIC, i), copies, oracle, group::ledger))
                 .toList();
         group.onDiscarded(
                 (source, offset) -> checks.get(source.number() % partitions).require(source, offset));
     }
 
-    /** Returns the topic's settings. With the smallest batches, some letters do not fit with their record. */
+    /** Returns the topic's settings. With the smallest batches, some letters wait until the end of the run makes them larger. */
     public static List<CreateTopicsRequest.Config> configs(RandomGenerator random) {
         return List.of(
                 new CreateTopicsRequest.Config(ENABLE, "true"),
-                new CreateTopicsRequest.Config("max.message.bytes", String.valueOf(600 << (2 * random.nextInt(3)))));
+                new CreateTopicsRequest.Config(MAX_BYTES, String.valueOf(600 << (2 * random.nextInt(3)))));
     }
 
     @Override
@@ -103,23 +105,25 @@ public final class DeadLetterWorkload implements Workload {
     /** Goes on to the end of the run, because a request that timed out can still close the topic. */
     private void openOrClose() {
         open = concluded || (open ? random.nextInt(CLOSES_ONE_IN) > 0 : random.nextInt(OPENS_ONE_IN) == 0);
-        String wanted = String.valueOf(open);
+        Map<String, String> wanted = concluded
+                ? Map.of(ENABLE, "true", MAX_BYTES, String.valueOf(1 << 20))
+                : Map.of(ENABLE, String.valueOf(open));
         if (cluster.running().stream().allMatch(broker -> has(broker.broker().image(), wanted))) {
             client.after(LOOK_MS, this::openOrClose);
             return;
         }
-        client.world().note(TOPIC + " is to have " + ENABLE + "=" + wanted);
+        client.world().note(TOPIC + " is to have " + new TreeMap<>(wanted));
         client.call(
                 anyBroker(),
-                ConfigRequests.topic(TOPIC, Map.of(ENABLE, wanted)),
+                ConfigRequests.topic(TOPIC, new TreeMap<>(wanted)),
                 IncrementalAlterConfigsResponse.class,
                 TIMEOUT_MS,
                 response -> client.after(LOOK_MS, this::openOrClose));
     }
 
-    private static boolean has(MetadataImage image, String enabled) {
+    private static boolean has(MetadataImage image, Map<String, String> settings) {
         TopicInfo topic = image.topic(TOPIC);
-        return topic == null || enabled.equals(topic.configs().get(ENABLE));
+        return topic == null || topic.configs().entrySet().containsAll(settings.entrySet());
     }
 
     private int anyBroker() {

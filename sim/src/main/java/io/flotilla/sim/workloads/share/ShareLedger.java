@@ -145,9 +145,13 @@ final class ShareLedger {
         onDiscarded.accept(offset);
     }
 
+    boolean isRejected(long offset) {
+        return rejected.contains(offset);
+    }
+
     /** Whether a member rejected a record, or it may have run out of deliveries. */
     boolean mayBeDead(long offset) {
-        return rejected.contains(offset) || possibleDeliveries(offset) >= deliveryLimit;
+        return isRejected(offset) || possibleDeliveries(offset) >= deliveryLimit;
     }
 
     /** Returns the last reported start offset, or -1. */

@@ -21,6 +21,7 @@ final class ShareMember {
 
     private final SimClient client;
     private final List<String> topics;
+    private final int poisonEvery;
     private final Directory directory;
     private final CoordinatorCalls coordinator;
     private final RandomGenerator random;
@@ -30,9 +31,15 @@ final class ShareMember {
     private List<Partition> assigned = List.of();
     private boolean calm;
 
-    ShareMember(SimClient client, int brokers, List<String> topics, Function<Partition, ShareLedger> ledgers) {
+    ShareMember(
+            SimClient client,
+            int brokers,
+            List<String> topics,
+            int poisonEvery,
+            Function<Partition, ShareLedger> ledgers) {
         this.client = client;
         this.topics = topics;
+        this.poisonEvery = poisonEvery;
         this.directory = new Directory(client, brokers);
         this.coordinator = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, ShareWorkload.GROUP);
         this.random = client.process().newGenerator();
@@ -53,6 +60,11 @@ final class ShareMember {
 
     boolean isCalm() {
         return calm;
+    }
+
+    /** Whether every member releases the record, so that it runs out of deliveries. */
+    boolean isPoison(long offset) {
+        return offset % poisonEvery == 0;
     }
 
     String id() {

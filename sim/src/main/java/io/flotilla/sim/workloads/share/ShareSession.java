@@ -34,8 +34,6 @@ final class ShareSession {
     static final long TIMEOUT_MS = 2_500;
 
     private static final int PAUSE_MS = 80;
-    /** A record at a multiple of this offset is always released, until it runs out of deliveries. */
-    private static final int POISON_EVERY = 97;
 
     private static final int HOLDS_ONE_IN = 25;
     /** The second step after an acquisition comes when its first lock has expired. */
@@ -178,7 +176,7 @@ final class ShareSession {
 
     private void decide(Partition partition, long offset) {
         int dice = random.nextInt(30);
-        plan(partition, offset, offset % POISON_EVERY == 0 || dice == 0 ? RELEASE : dice == 1 ? REJECT : ACCEPT);
+        plan(partition, offset, member.isPoison(offset) || dice == 0 ? RELEASE : dice == 1 ? REJECT : ACCEPT);
     }
 
     private void plan(Partition partition, long offset, byte type) {

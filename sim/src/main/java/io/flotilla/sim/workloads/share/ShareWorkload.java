@@ -40,15 +40,21 @@ public final class ShareWorkload implements Workload {
     /** In virtual nanoseconds; the largest value while a running broker lacks the backoff. */
     private long backoffSince = Long.MAX_VALUE;
 
-    /** Creates the group on a topic without compaction and transactions; {@code clients} makes the client with a name. */
-    public ShareWorkload(Function<String, SimClient> clients, int brokers, String topic, Oracle oracle) {
+    /**
+     * Creates the group on a topic without compaction and transactions.
+     *
+     * @param clients makes the client with a name
+     * @param poisonEvery one record in so many runs out of deliveries
+     */
+    public ShareWorkload(
+            Function<String, SimClient> clients, int brokers, String topic, int poisonEvery, Oracle oracle) {
         this.topic = topic;
         this.oracle = oracle;
         this.observer = clients.apply(GROUP + "-observer");
         this.coordinator =
                 new CoordinatorCalls(observer, new Directory(observer, brokers), CoordinatorCalls.GROUP, GROUP);
         for (int i = 1; i <= MEMBERS; i++) {
-            members.add(new ShareMember(clients.apply(GROUP + i), brokers, List.of(topic), this::ledger));
+            members.add(new ShareMember(clients.apply(GROUP + i), brokers, List.of(topic), poisonEvery, this::ledger));
         }
     }
 

@@ -42,8 +42,10 @@ final class GroupDifference {
     }
 
     private void compare(String id, Map<String, String> now, Map<String, String> wanted) {
-        List<Detail> details =
-                SettingValues.difference(now, wanted, key -> planner.mayPrune(Kind.GROUPS, scope -> scope.covers(id)));
+        List<Detail> details = SettingValues.difference(
+                now,
+                wanted,
+                key -> !isDefaultCopy(key, now, wanted) && planner.mayPrune(Kind.GROUPS, scope -> scope.covers(id)));
         if (details.isEmpty()) {
             return;
         }
@@ -60,6 +62,13 @@ final class GroupDifference {
                 alter(id, checkable, true);
             }
         }));
+    }
+
+    /** Brokers turn copies on when a group names a dead-letter topic, so a file need not list that setting. */
+    private static boolean isDefaultCopy(String key, Map<String, String> now, Map<String, String> wanted) {
+        return key.equals(GroupKeys.DEAD_LETTER_COPY.name())
+                && Boolean.parseBoolean(now.get(key))
+                && wanted.containsKey(GroupKeys.DEAD_LETTER_TOPIC.name());
     }
 
     private void alter(String id, List<Detail> details, boolean validateOnly) {

@@ -56,6 +56,11 @@ final class GroupRedriveCommand implements Runnable {
     private boolean allowCompacted;
 
     @Option(
+            names = "--allow-duplicates",
+            description = "Also return jobs to a topic that other groups read. They get those records a second time.")
+    private boolean allowDuplicates;
+
+    @Option(
             names = "--unverified",
             paramLabel = "ACTION",
             description =
@@ -73,7 +78,8 @@ final class GroupRedriveCommand implements Runnable {
 
     @Override
     public void run() {
-        Redrive.Options options = new Redrive.Options(target, partitioning, allowCompacted, unverified, !yes);
+        Redrive.Options options =
+                new Redrive.Options(target, partitioning, allowCompacted, allowDuplicates, unverified, !yes);
         Thread onInterrupt = new Thread(this::finishStep, "interrupted");
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         try (KafkaClient client = cluster.connect();
@@ -83,6 +89,7 @@ final class GroupRedriveCommand implements Runnable {
             }
             advance(redrive);
             print(redrive, options);
+            redrive.requireNoneLost();
         } finally {
             done.countDown();
             if (!stopping) {
@@ -141,10 +148,11 @@ final class GroupRedriveCommand implements Runnable {
         } else {
             listing.print(out, false);
             redrive.cautions().forEach(out::println);
+            String flags = !yes && redrive.needsConsentToDuplicates() ? "--yes --allow-duplicates" : "--yes";
             out.println(
                     yes
                             ? "Sent " + jobs(redrive) + "."
-                            : "Nothing was changed. Add --yes to send " + jobs(redrive) + ".");
+                            : "Nothing was changed. Add " + flags + " to send " + jobs(redrive) + ".");
         }
         out.flush();
     }

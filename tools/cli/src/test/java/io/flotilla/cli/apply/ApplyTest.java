@@ -147,7 +147,9 @@ class ApplyTest extends CommandFixture {
                       share.record.lock.duration.ms: 20s
                 """;
         expect(0, "admin", file, "--yes");
-        assertThat(export("admin", "g-")).endsWith(file.substring(file.indexOf("groups:")));
+        String copies = "      errors.deadletterqueue.copy.record.enable: true\n";
+        assertThat(export("admin", "g-")).contains(copies);
+        assertThat(export("admin", "g-").replace(copies, "")).endsWith(file.substring(file.indexOf("groups:")));
         expect(0, "admin", file, "--check --prune groups");
         expect(1, "admin", file.replace("20s", "1s"), "");
         expect(1, "team", "groups: {g-workers: }", "");

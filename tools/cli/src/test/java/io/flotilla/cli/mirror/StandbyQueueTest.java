@@ -8,6 +8,7 @@ import io.flotilla.testing.Await;
 import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,6 +97,25 @@ class StandbyQueueTest {
     }
 
     @Test
+    void aQueueWithoutSettingsFindsItsUnsentJobsOnTheStandby() throws Exception {
+        must(standby, "mirror update primary --topics jobs");
+        must(
+                primary,
+                "group alter workers --delete-config share.redelivery.backoff.ms --delete-config errors.deadletterqueue.topic.name");
+        exhaust(primary, "sent");
+        awaitKeptJob(standby);
+        assertThat(must(primary, "group redrive workers --yes")).contains("Sent 1 job.");
+        assertThat(work(primary, AcknowledgeType.ACCEPT, "end")).containsExactly("sent", "end");
+        exhaust(primary, "unsent");
+
+        must(standby, "mirror promote primary --topics jobs --yes");
+        awaitKeptJob(standby);
+        assertThat(must(standby, "group redrive workers --yes")).contains("Sent 1 job.");
+        assertThat(work(standby, AcknowledgeType.ACCEPT, "last")).containsExactly("unsent", "last");
+        exhaust(standby, "late");
+    }
+
+    @Test
     void cleanUpsAndSeeksByPatternLeaveTheCopiedGroupsAlone() throws Exception {
         redrive(primary, "early", 1);
         Await.until("the link has copied the redrive", () -> must(standby, "group list")
@@ -122,6 +142,26 @@ class StandbyQueueTest {
                 return must(standby, "mirror promote primary").contains("workers is still active at the source");
             });
         }
+    }
+
+    /** Adds a job, and releases it until the group keeps it. */
+    private static void exhaust(OneBroker cluster, String job) throws Exception {
+        must(cluster, "produce jobs", job + "\n");
+        try (var worker = worker(cluster)) {
+            Await.until("the group keeps " + job, () -> {
+                worker.poll(Duration.ofMillis(100)).forEach(each -> worker.acknowledge(each, AcknowledgeType.RELEASE));
+                worker.commitSync();
+                return must(cluster, "group redrive workers").contains("to send 1 job");
+            });
+        }
+    }
+
+    private static void awaitKeptJob(OneBroker cluster) throws Exception {
+        Await.until("health reports one job", () -> {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            Flotilla.run(InputStream.nullInputStream(), out, out, "cluster", "health", "-b", cluster.address());
+            return out.toString(UTF_8).contains("Share group workers keeps 1 job of topic jobs");
+        });
     }
 
     /** Lets a new job fail, sends its letter back, and finishes it. */

@@ -26,6 +26,7 @@ import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.ListBlockedQueuesRequest;
+import io.flotilla.wire.message.ListBlockedQueuesResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class BrokerReport {
     final DescribeBrokerStatusResponse status;
     final List<Disk> disks;
     final List<BlockedQueue> blockedQueues;
+    final List<KeptJobs> keptJobs;
     final DescribeMemoryResponse memory;
     final List<DescribeMirrorsResponse.Link> mirrors;
     final List<IcebergTable> tables;
@@ -64,9 +66,10 @@ final class BrokerReport {
         disks = ask(new DescribeLogDirsRequest(List.of(), true))
                 .map(dirs -> disks(client, dirs))
                 .orElse(List.of());
-        blockedQueues = ask(ListBlockedQueuesRequest.builder().build())
-                .map(BlockedQueue::in)
-                .orElse(List.of());
+        Optional<ListBlockedQueuesResponse> queues =
+                ask(ListBlockedQueuesRequest.builder().build());
+        blockedQueues = queues.map(BlockedQueue::in).orElse(List.of());
+        keptJobs = queues.map(KeptJobs::in).orElse(List.of());
         memory = ask(DescribeMemoryRequest.builder().build())
                 .orElse(DescribeMemoryResponse.builder().build());
         mirrors = ask(new DescribeMirrorsRequest(null, false))

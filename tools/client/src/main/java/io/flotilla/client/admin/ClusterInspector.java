@@ -106,6 +106,7 @@ public final class ClusterInspector {
                 partitions,
                 balance,
                 fromAll(report -> report.blockedQueues),
+                fromAll(report -> report.keptJobs),
                 fromAll(report -> report.memory.problems()),
                 takeovers(),
                 fromAll(report -> report.mirrors),

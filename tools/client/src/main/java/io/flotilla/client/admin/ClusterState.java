@@ -35,6 +35,7 @@ public record ClusterState(
         List<Partition> partitions,
         Optional<Balancing.Status> balance,
         List<BlockedQueue> blockedQueues,
+        List<KeptJobs> keptJobs,
         List<DescribeMemoryResponse.Problem> memoryProblems,
         List<Takeover> takeovers,
         List<DescribeMirrorsResponse.Link> mirrorReports,

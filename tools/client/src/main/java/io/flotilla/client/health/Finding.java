@@ -91,7 +91,10 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         GROUP_PAUSED(Severity.INFO, "Its lag grows until you run `flotilla group resume`."),
         QUEUE_BLOCKED(
                 Severity.WARNING,
-                "Deliveries stop once dead letters hold all locks. Fix the topic or choose another; see docs/develop/queues.md."),
+                "Deliveries stop once dead letters hold all locks. Remove the cause, or choose another dead-letter topic; see docs/develop/queues.md."),
+        JOBS_FAILED(
+                Severity.WARNING,
+                "Fix the workers and run `flotilla group redrive GROUP`, or discard the jobs; see docs/develop/queues.md."),
         MIRROR_STOPPED(
                 Severity.WARNING,
                 "`flotilla mirror status` says why. Fail over or copy again; see docs/operate/mirroring.md."),

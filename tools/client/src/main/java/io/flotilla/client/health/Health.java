@@ -46,6 +46,7 @@ public record Health(List<Finding> findings) {
             PartitionChecks::divergence,
             PartitionChecks::transactions,
             PartitionChecks::queues,
+            PartitionChecks::failedJobs,
             PartitionChecks::moves,
             PartitionChecks::leaderPreferences,
             BackupChecks::alerts,

@@ -5,6 +5,7 @@ import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.ClusterState.Presence;
+import io.flotilla.client.admin.KeptJobs;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.time.Duration;
@@ -121,6 +122,15 @@ final class PartitionChecks {
                         queues.stream()
                                 .map(queue -> queue.partition().toString())
                                 .toList()));
+    }
+
+    static Stream<Finding> failedJobs(ClusterState cluster) {
+        return cluster.keptJobs().stream()
+                .sorted(Comparator.comparing(KeptJobs::group).thenComparing(KeptJobs::topic))
+                .map(kept -> new Finding(
+                        Kind.JOBS_FAILED,
+                        "Share group %s keeps %s of topic %s that ran out of deliveries"
+                                .formatted(kept.group(), Amounts.count(kept.count(), "job"), kept.topic())));
     }
 
     static Stream<Finding> moves(ClusterState cluster) {

@@ -5,6 +5,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How many of a group's dead letters no redrive has sent. Groups may share the topic, so counting means reading it.
  *
- * @param byOrigin null if the group keeps no letters, or they cannot be read
+ * @param byOrigin null if the letters cannot be read
  * @param complete false if the time ran out, so that the counts may be too low
  */
 public record DeadLetterCount(@Nullable Map<TopicPartition, Long> byOrigin, boolean complete) {
@@ -20,20 +21,31 @@ public record DeadLetterCount(@Nullable Map<TopicPartition, Long> byOrigin, bool
 
     private static final Duration READ_TIME = Duration.ofSeconds(1);
 
-    /** Counts the letters, unless {@code mayRead} rules out their topic. */
+    /** Counts the letters, unless {@code mayRead} rules out one of their topics. */
     public static DeadLetterCount of(KafkaClient client, String group, Predicate<String> mayRead) {
         int timeoutMs = client.timeoutMs();
         // A description must not wait for a broker that is down.
         client.setTimeoutMs(Math.min(timeoutMs, 2 * READ_TIME.toMillis()));
         try {
-            return DeadLetterQueue.find(client, group)
-                    .filter(queue -> mayRead.test(queue.topic()))
-                    .map(queue -> count(client, queue))
-                    .orElse(UNKNOWN);
+            DeadLetterQueue queue = visibleQueue(client, group);
+            return queue.topics().stream().allMatch(mayRead) ? count(client, queue) : UNKNOWN;
         } catch (ClientException e) {
             return UNKNOWN;
         } finally {
             client.setTimeoutMs(timeoutMs);
+        }
+    }
+
+    /** A worker's user may lack the right to read the group's settings, but it can find the built-in topics. */
+    private static DeadLetterQueue visibleQueue(KafkaClient client, String group) {
+        try {
+            return DeadLetterQueue.read(client, group);
+        } catch (ClientException e) {
+            List<String> builtIn = e.isDenial() ? DeadLetterQueue.builtInTopics(client, group) : List.of();
+            if (builtIn.isEmpty()) {
+                throw e;
+            }
+            return new DeadLetterQueue(group, builtIn, true);
         }
     }
 

@@ -1,44 +1,69 @@
 package io.flotilla.client.queues;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.ShareOffsets;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
+import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RedriveGroups;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * A share group and its dead-letter topic, which other groups may use too.
+ * A share group and the topics that hold its dead letters.
  *
+ * @param topics its built-in dead-letter topics that the user may describe, then the one that it names, which other groups may use too
  * @param readsCommitted whether the group skips the records of aborted transactions
  */
-public record DeadLetterQueue(String group, String topic, boolean readsCommitted) {
+public record DeadLetterQueue(String group, List<String> topics, boolean readsCommitted) {
     private static final String TOPIC = "errors.deadletterqueue.topic.name";
 
-    /** Reads the group's settings. Returns nothing if they name no dead-letter topic. */
-    public static Optional<DeadLetterQueue> find(KafkaClient client, String group) {
-        Map<String, String> settings = new Configs(client).values(Configs.Resource.GROUP, group);
-        return Optional.ofNullable(settings.get(TOPIC))
-                .filter(topic -> !topic.isEmpty())
-                .map(topic -> new DeadLetterQueue(
-                        group, topic, "read_committed".equalsIgnoreCase(settings.get("share.isolation.level"))));
+    /** Like {@link #read}, but throws a {@link ClientException} if there are no topics and the group is no share group. */
+    public static DeadLetterQueue of(KafkaClient client, String group) {
+        DeadLetterQueue queue = read(client, group);
+        if (queue.topics.isEmpty() && new Groups(client).describe(group).type() != GroupType.SHARE) {
+            throw ClientException.fatal("group " + group + " is not a share group, so it has no dead letters");
+        }
+        return queue;
     }
 
-    /** Like {@link #find}, but throws a {@link ClientException} that says what to do. */
-    public static DeadLetterQueue of(KafkaClient client, String group) {
-        return find(client, group)
-                .orElseThrow(() -> ClientException.fatal(
-                        new Groups(client).describe(group).type() == GroupType.SHARE
-                                ? "group " + group + " keeps no dead letters; set its " + TOPIC
-                                        + " with `flotilla group alter`"
-                                : "group " + group + " is not a share group, so it has no dead letters"));
+    /** Reads the group's settings, and looks for its topics. Leaves out a named topic that does not exist yet. */
+    static DeadLetterQueue read(KafkaClient client, String group) {
+        Map<String, String> settings = new Configs(client).values(Configs.Resource.GROUP, group);
+        Stream<String> named =
+                Stream.ofNullable(settings.get(TOPIC)).filter(topic -> !topic.isEmpty() && exists(client, topic));
+        return new DeadLetterQueue(
+                group,
+                Stream.concat(builtInTopics(client, group).stream(), named).toList(),
+                "read_committed".equalsIgnoreCase(settings.get("share.isolation.level")));
+    }
+
+    private static boolean exists(KafkaClient client, String topic) {
+        try {
+            return new Topics(client).exists(topic);
+        } catch (ClientException e) {
+            throw e.needing(Right.Operation.READ);
+        }
+    }
+
+    static List<String> builtInTopics(KafkaClient client, String group) {
+        return new Topics(client)
+                .list().stream()
+                        .map(MetadataResponse.Topic::name)
+                        .filter(name -> BuiltInDeadLetterTopic.parse(name)
+                                .filter(topic -> topic.group().equals(group))
+                                .isPresent())
+                        .toList();
     }
 
     /** Returns the topics in which the group has a start offset, or nothing if the user may not describe the group. */

@@ -9,7 +9,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.CommittedOffsets;
 import io.flotilla.client.records.Fetcher;
 import io.flotilla.client.topics.Offsets;
-import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads the letters of one group that no redrive has sent. It stops at the ends that the topic had when it was opened, so it does not
+ * Reads the letters of one group that no redrive has sent. It stops at the ends that the topics had when it was opened, so it does not
  * meet a redriven job that fails again. Failures are {@link ClientException}s. For one thread.
  */
 public final class DeadLetterReader {
@@ -39,11 +39,9 @@ public final class DeadLetterReader {
     DeadLetterReader(KafkaClient client, DeadLetterQueue queue, boolean stable) {
         this.group = queue.group();
         try {
-            this.fetcher = new Fetcher(client, List.of(queue.topic()), Isolation.READ_UNCOMMITTED);
+            this.fetcher = new Fetcher(client, queue.topics(), Isolation.READ_UNCOMMITTED);
             List<TopicPartition> partitions = fetcher.directory().partitions();
-            Map<TopicPartition, Long> sent = client.brokers()
-                    .askCoordinator(queue.redriveId(), coordinator -> new CommittedOffsets(client, coordinator, stable)
-                            .read(queue.redriveId(), partitions, fetcher.directory()));
+            Map<TopicPartition, Long> sent = partitions.isEmpty() ? Map.of() : sent(client, queue, stable);
             SortedMap<TopicPartition, Long> starts = new Offsets(client).at(partitions, new Position.Start());
             this.ends = new Offsets(client).at(partitions, new Position.End());
             for (TopicPartition partition : partitions) {
@@ -64,12 +62,24 @@ public final class DeadLetterReader {
         }
     }
 
+    private Map<TopicPartition, Long> sent(KafkaClient client, DeadLetterQueue queue, boolean stable) {
+        try {
+            return client.brokers()
+                    .askCoordinator(queue.redriveId(), coordinator -> new CommittedOffsets(client, coordinator, stable)
+                            .read(queue.redriveId(), fetcher.directory().partitions(), fetcher.directory()));
+        } catch (ClientException e) {
+            // A redrive deletes what it has sent from built-in topics, so counting their letters needs no further
+            // right.
+            if (e.isDenial() && !stable && queue.topics().stream().allMatch(BuiltInDeadLetterTopic::includes)) {
+                return Map.of();
+            }
+            throw e;
+        }
+    }
+
     /** Hands over letters for about as long as {@code limit}, and returns whether those were all. */
     public static boolean scan(
             KafkaClient client, DeadLetterQueue queue, Duration limit, Consumer<DeadLetter> letters) {
-        if (!new Topics(client).exists(queue.topic())) {
-            return true;
-        }
         return new DeadLetterReader(client, queue, false).readFor(limit, letters);
     }
 

@@ -1,16 +1,18 @@
 package io.flotilla.client.queues;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.admin.Trim;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.groups.GroupSummary;
-import io.flotilla.client.groups.Groups;
 import io.flotilla.client.queues.RedriveCounts.Outcome;
 import io.flotilla.client.records.KeySample;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.TransactionalProducer;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.record.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +42,9 @@ public final class Redrive implements AutoCloseable {
             "If the jobs' topic was neither re-created nor cut back by a restore or recovery"
                     + " since they failed, use `flotilla group redrive --unverified send`; otherwise `--unverified skip`";
 
+    private static final String DUPLICATES_ADVICE =
+            "Send the jobs to another topic, or accept the duplicates with `flotilla group redrive --allow-duplicates`";
+
     /** Also bounds what a group that reads uncommitted records gets twice after an abort. */
     private static final int MAX_LETTERS_PER_TRANSACTION = 500;
 
@@ -47,7 +52,7 @@ public final class Redrive implements AutoCloseable {
     private final DeadLetterQueue queue;
     private final Options options;
     private final Consumer<String> warnings;
-    /** Null in a dry run. */
+    /** Null in a dry run, and without a dead-letter topic. */
     private final @Nullable TransactionalProducer producer;
 
     /** Null in a dry run, and if the group skips aborted records. */
@@ -64,14 +69,26 @@ public final class Redrive implements AutoCloseable {
     private final Map<String, Boolean> existing = new HashMap<>();
     private final RecentLetters recent = new RecentLetters();
     private final SortedMap<String, RedriveCounts> bySource = new TreeMap<>();
+    private final Map<TopicPartition, Long> deletedBelow = new HashMap<>();
+    private @Nullable String deletionFailure;
+
+    /** By topic, what {@link OtherReaders} found. */
+    private final Map<String, Optional<String>> otherReaders = new HashMap<>();
+
     /** Whether the reader is past letters that are not committed. */
     private boolean unsent;
 
-    /** Without a {@code target}, each job returns to its own topic. */
+    /**
+     * What the user chose.
+     *
+     * @param target without one, each job returns to its own topic
+     * @param allowDuplicates whether a job may return to its own topic although other groups read that
+     */
     public record Options(
             @Nullable String target,
             Partitioning partitioning,
             boolean allowCompacted,
+            boolean allowDuplicates,
             Unverified unverified,
             boolean dryRun) {
         public String targetOf(String source) {
@@ -100,12 +117,16 @@ public final class Redrive implements AutoCloseable {
             targets.put(options.target(), checkedTarget(options.target()));
         }
         // Fencing comes first: until then, another redrive could still advance the position.
-        this.producer = options.dryRun() ? null : new TransactionalProducer(client, queue.redriveId());
+        this.producer = options.dryRun() || queue.topics().isEmpty()
+                ? null
+                : new TransactionalProducer(client, queue.redriveId());
         this.aborted =
                 producer == null || queue.readsCommitted() ? null : new AbortedJobs(client, producer.producerId());
         this.reader = new DeadLetterReader(client, queue, producer != null);
         this.topicsRead = queue.topicsRead(client).orElse(null);
+        Map<TopicPartition, Long> sent = reader.positions();
         reader.lookBack(recent::add);
+        deleteBelow(sent);
     }
 
     public boolean isDone() {
@@ -121,6 +142,7 @@ public final class Redrive implements AutoCloseable {
         try {
             send(reader.next(MAX_LETTERS_PER_TRANSACTION, warnings), reader.positions());
             unsent = false;
+            deleteBelow(reader.positions());
         } catch (ClientException e) {
             throw switch (e.error()) {
                 case PRODUCER_FENCED, INVALID_PRODUCER_EPOCH ->
@@ -129,6 +151,24 @@ public final class Redrive implements AutoCloseable {
                 default -> e;
             };
         }
+    }
+
+    /** Nothing else deletes the letters of a built-in dead-letter topic. A failure costs only space, so the redrive goes on. */
+    private void deleteBelow(Map<TopicPartition, Long> committed) {
+        committed.forEach((partition, offset) -> {
+            if (producer != null
+                    && deletionFailure == null
+                    && BuiltInDeadLetterTopic.includes(partition.topic())
+                    && !offset.equals(deletedBelow.put(partition, offset))) {
+                try {
+                    Trim.plan(client, List.of(partition), new Position.Offset(offset))
+                            .apply();
+                } catch (ClientException e) {
+                    deletionFailure =
+                            "Letters that were sent stay in " + partition.topic() + ": " + e.getMessage() + ".";
+                }
+            }
+        });
     }
 
     private void send(List<DeadLetter> letters, Map<TopicPartition, Long> positions) {
@@ -143,10 +183,13 @@ public final class Redrive implements AutoCloseable {
         send(letters.subList(firstHalf.size(), letters.size()), positions);
     }
 
-    /** Any writer of the dead-letter topic can make up a letter, so the group must have read its topic, or the user must name it. */
+    /** Any writer of a named dead-letter topic can make up a letter, so the group must have read its topic, or the user must name it. */
     private boolean mayFollow(DeadLetter letter) {
         String topic = letter.origin().partition().topic();
-        return topicsRead == null || topicsRead.contains(topic) || topic.equals(options.target());
+        return topicsRead == null
+                || topicsRead.contains(topic)
+                || topic.equals(options.target())
+                || letter.partition().topic().equals(new BuiltInDeadLetterTopic(topic, queue.group()).name());
     }
 
     private void sendWith(List<DeadLetter> letters, Originals originals, Map<TopicPartition, Long> positions) {
@@ -195,6 +238,9 @@ public final class Redrive implements AutoCloseable {
         }
         recent.add(letter);
         RedriveTarget target = targets.computeIfAbsent(options.targetOf(source.topic()), this::checkedTarget);
+        if (!options.dryRun() && repeatsRecordsOf(source.topic())) {
+            throw new UnsendableException(otherReaders(source.topic()).orElseThrow() + ". " + DUPLICATES_ADVICE);
+        }
         if (targetKeys == null && job.key() != null && !target.topic().equals(source.topic())) {
             targetKeys = KeySample.of(client, target.topic());
         }
@@ -217,6 +263,17 @@ public final class Redrive implements AutoCloseable {
             return Outcome.ORIGINAL;
         }
         return letter.copiesHeaders() ? Outcome.COPY : Outcome.COPY_WITHOUT_HEADERS;
+    }
+
+    /** Whether a topic's jobs would reach other groups a second time, and the user has not accepted that. */
+    private boolean repeatsRecordsOf(String source) {
+        return !options.allowDuplicates()
+                && options.targetOf(source).equals(source)
+                && otherReaders(source).isPresent();
+    }
+
+    private Optional<String> otherReaders(String topic) {
+        return otherReaders.computeIfAbsent(topic, first -> OtherReaders.of(client, queue.group(), topic));
     }
 
     private void commit(
@@ -263,7 +320,7 @@ public final class Redrive implements AutoCloseable {
                 ". To skip it, move group %s with `flotilla group seek GROUP --create consumer --topic %s --partition %d --to-offset %d`"
                         .formatted(
                                 queue.redriveId(),
-                                queue.topic(),
+                                letter.partition().topic(),
                                 letter.partition().partition(),
                                 letter.offset() + 1);
         return new UnsendableException(options.dryRun() ? problem : problem + skip);
@@ -275,7 +332,7 @@ public final class Redrive implements AutoCloseable {
     }
 
     private RedriveTarget checkedTarget(String topic) {
-        if (topic.equals(queue.topic())) {
+        if (queue.topics().contains(topic)) {
             throw ClientException.fatal(topic + " is the dead-letter topic itself; choose a topic that workers read");
         }
         if (!exists(topic)) {
@@ -312,6 +369,9 @@ public final class Redrive implements AutoCloseable {
         if (total.unverified() > 0 && options.unverified() == Unverified.STOP) {
             cautions.add("The redrive will stop at the first unverified letter. " + UNVERIFIED_ADVICE + ".");
         }
+        if (deletionFailure != null) {
+            cautions.add(deletionFailure);
+        }
         if (topicsRead == null) {
             cautions.add("Without DESCRIBE on the group, a redrive cannot check that it has read these topics.");
         }
@@ -327,31 +387,28 @@ public final class Redrive implements AutoCloseable {
         if (!options.dryRun() || total.sent() == 0) {
             return cautions;
         }
-        cautions.addAll(readerCautions());
+        targets.keySet().forEach(topic -> otherReaders(topic).ifPresent(readers -> cautions.add(readers + ".")));
+        if (needsConsentToDuplicates()) {
+            cautions.add("The redrive will refuse that. " + DUPLICATES_ADVICE + ".");
+        }
         isolationCaution().ifPresent(cautions::add);
         return cautions;
     }
 
-    private List<String> readerCautions() {
-        List<String> cautions = new ArrayList<>();
-        Groups groups = new Groups(client);
-        boolean listsAll = groups.listsAll();
-        for (String topic : targets.keySet()) {
-            Groups.Readers readers = groups.readers(new Topics(client).describe(topic));
-            List<String> others = readers.known().items().stream()
-                    .map(GroupSummary::id)
-                    .filter(id -> !id.equals(queue.group()))
-                    .toList();
-            if (!others.isEmpty()) {
-                cautions.add("Other groups read " + topic + " and would get these jobs too: "
-                        + String.join(", ", others) + ".");
-            }
-            if (!listsAll || !readers.sawAll()) {
-                cautions.add("Groups that you cannot see may read " + topic + ", and would get these jobs too."
-                        + " Ask an administrator who reads it, or send the jobs to another topic.");
-            }
+    /** After a dry run, whether the redrive would stop because other groups read a topic. */
+    public boolean needsConsentToDuplicates() {
+        return bySource.entrySet().stream()
+                .anyMatch(source -> source.getValue().sent() > 0 && repeatsRecordsOf(source.getKey()));
+    }
+
+    /** Throws a {@link ClientException} if it has passed letters whose jobs no longer exist. */
+    public void requireNoneLost() {
+        if (!options.dryRun() && total().gone() > 0) {
+            throw ClientException.fatal("the redrive sent " + Amounts.count(total().sent(), "job")
+                    + ", but could not return " + Amounts.count(total().gone(), "job")
+                    + " with neither an original nor a copy. Set the group's errors.deadletterqueue.copy.record.enable=true"
+                    + " to keep future ones");
         }
-        return cautions;
     }
 
     /** What to know before the first step, if the group reads aborted records. */

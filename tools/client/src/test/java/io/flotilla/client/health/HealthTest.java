@@ -489,6 +489,7 @@ class HealthTest {
                 List.of(partitions),
                 Optional.empty(),
                 List.of(),
+                List.of(),
                 memory,
                 takeovers,
                 mirrors,

@@ -50,7 +50,7 @@ public final class DeadLettersPage {
             Group group, Part<Letters> letters, @Nullable Attempt<Result> preview) {}
 
     /** The first of {@code count} letters; more may exist unless it is {@code complete}. */
-    public record Letters(String topic, List<Row> rows, long count, boolean complete) {}
+    public record Letters(List<String> topics, List<Row> rows, long count, boolean complete) {}
 
     /** A letter without its bytes; {@code value} is null if it has no copy. */
     public record Row(
@@ -85,7 +85,8 @@ public final class DeadLettersPage {
     }
 
     /** What a redrive did or would do in the time that it had. */
-    public record Result(long jobs, List<String> targets, List<String> cautions, boolean complete) {}
+    public record Result(
+            long jobs, List<String> targets, List<String> cautions, boolean needsConsent, boolean complete) {}
 
     public static void addTo(Router router, MemoryPool memory) {
         DeadLettersPage page = new DeadLettersPage(memory);
@@ -110,7 +111,7 @@ public final class DeadLettersPage {
             }
         });
         rows.sort(Comparator.comparingLong(Row::timestamp));
-        return new Letters(queue.topic(), rows, count[0], complete);
+        return new Letters(queue.topics(), rows, count[0], complete);
     }
 
     private Response send(Visit visit) {
@@ -127,7 +128,12 @@ public final class DeadLettersPage {
     private Result redrive(Visit visit, boolean dryRun, Duration limit) {
         String to = visit.text("to").strip();
         Redrive.Options options = new Redrive.Options(
-                to.isEmpty() ? null : to, Partitioning.JAVA, false, Redrive.Unverified.STOP, dryRun);
+                to.isEmpty() ? null : to,
+                Partitioning.JAVA,
+                false,
+                !visit.text("duplicates").isEmpty(),
+                Redrive.Unverified.STOP,
+                dryRun);
         DeadLetterQueue queue = DeadLetterQueue.of(visit.client(), visit.text("id"));
         if (!slot.tryAcquire()) {
             throw Refusal.unavailable("The console is busy with another redrive. Try again in a few seconds.");
@@ -148,12 +154,18 @@ public final class DeadLettersPage {
             while (!redrive.isDone() && System.nanoTime() - start < limit.toNanos()) {
                 redrive.step();
             }
+            redrive.requireNoneLost();
             List<String> targets = redrive.bySource().entrySet().stream()
                     .filter(source -> source.getValue().sent() > 0)
                     .map(source -> options.targetOf(source.getKey()))
                     .distinct()
                     .toList();
-            return new Result(redrive.total().sent(), targets, redrive.cautions(), redrive.isDone());
+            return new Result(
+                    redrive.total().sent(),
+                    targets,
+                    redrive.cautions(),
+                    dryRun && redrive.needsConsentToDuplicates(),
+                    redrive.isDone());
         } finally {
             slot.release();
         }

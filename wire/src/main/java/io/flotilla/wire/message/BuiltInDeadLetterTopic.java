@@ -1,0 +1,83 @@
+package io.flotilla.wire.message;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The topic in which brokers keep the jobs of one topic that ran out of deliveries in a share group without a dead-letter topic. Its
+ * name, {@code __dlq.TOPIC..GROUP}, is all that ties it to the two, so the form of the name must never change.
+ *
+ * @param source the topic that the jobs came from
+ */
+@NullMarked
+public record BuiltInDeadLetterTopic(String source, String group) {
+    private static final String PREFIX = "__dlq.";
+
+    /** An encoded group id neither contains this nor starts with a dot, so the last one in a name ends the source. */
+    private static final String SEPARATOR = "..";
+
+    /** Precedes the two hex digits of a byte that a topic name cannot hold. */
+    private static final char ESCAPE = '_';
+
+    /** Returns nothing for the name of any other topic. */
+    public static Optional<BuiltInDeadLetterTopic> parse(String name) {
+        int separator = name.startsWith(PREFIX) ? name.lastIndexOf(SEPARATOR) : -1;
+        if (separator <= PREFIX.length()) {
+            return Optional.empty();
+        }
+        return decode(name.substring(separator + SEPARATOR.length()))
+                .map(group -> new BuiltInDeadLetterTopic(name.substring(PREFIX.length(), separator), group))
+                .filter(topic -> !topic.group.isEmpty() && topic.name().equals(name));
+    }
+
+    public static boolean includes(String name) {
+        return parse(name).isPresent();
+    }
+
+    /** Returns the source of a built-in dead-letter topic, and the name itself for any other topic. */
+    public static String sourceOrSelf(String name) {
+        return parse(name).map(topic -> sourceOrSelf(topic.source)).orElse(name);
+    }
+
+    /** Returns how the names of a source's built-in dead-letter topics start. Other names may start alike. */
+    public static String prefixOf(String source) {
+        return PREFIX + source + SEPARATOR;
+    }
+
+    /** Returns the topic's name, which may exceed the length that brokers accept. */
+    public String name() {
+        StringBuilder name = new StringBuilder(prefixOf(source));
+        for (byte each : group.getBytes(StandardCharsets.UTF_8)) {
+            boolean plain = each == '.'
+                    ? name.charAt(name.length() - 1) != '.'
+                    : each == '-' || (each > 0 && Character.isLetterOrDigit(each));
+            if (plain) {
+                name.append((char) each);
+            } else {
+                name.append(ESCAPE).append(HexFormat.of().toHexDigits(each));
+            }
+        }
+        return name.toString();
+    }
+
+    private static Optional<String> decode(String encoded) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        int at = 0;
+        while (at < encoded.length()) {
+            if (encoded.charAt(at) != ESCAPE) {
+                bytes.write(encoded.charAt(at++));
+            } else if (at + 2 < encoded.length()
+                    && HexFormat.isHexDigit(encoded.charAt(at + 1))
+                    && HexFormat.isHexDigit(encoded.charAt(at + 2))) {
+                bytes.write(HexFormat.fromHexDigits(encoded, at + 1, at + 3));
+                at += 3;
+            } else {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(bytes.toString(StandardCharsets.UTF_8));
+    }
+}

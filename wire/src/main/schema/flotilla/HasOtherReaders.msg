@@ -1,0 +1,10 @@
+# Whether a redrive into a topic would repeat records for another group. Any broker answers, also for groups that the sender may not see.
+api 32065 HasOtherReaders versions 0 flexible 0+ forCommands
+
+request
+  groupId  string
+  topic    string
+
+response
+  errorCode  int16   # COORDINATOR_NOT_AVAILABLE if it found none, but could not ask about every group
+  found      bool    # another group has an offset in the topic, and was active in the last seven days
