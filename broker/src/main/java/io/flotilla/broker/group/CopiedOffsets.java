@@ -42,6 +42,8 @@ final class CopiedOffsets {
     private final PendingOffsets pending;
     private final GroupSettings settings;
     private final Clock clock;
+    private final AddedPartitions added;
+    private final RecoveredOffsets recovered;
     private final Supplier<MetadataImage> metadata;
 
     CopiedOffsets(
@@ -50,12 +52,16 @@ final class CopiedOffsets {
             PendingOffsets pending,
             GroupSettings settings,
             Clock clock,
+            AddedPartitions added,
+            RecoveredOffsets recovered,
             Supplier<MetadataImage> metadata) {
         this.groups = groups;
         this.ids = ids;
         this.pending = pending;
         this.settings = settings;
         this.clock = clock;
+        this.added = added;
+        this.recovered = recovered;
         this.metadata = metadata;
     }
 
@@ -87,7 +93,12 @@ final class CopiedOffsets {
             if (stored != null && known && stored.copyRound() > round) {
                 result = ErrorCode.STALE_CONTROLLER_EPOCH;
             } else if (each.last() || !isCurrent(stored, each) || !safe.equals(before)) {
-                CommittedOffset offset = copyOf(topic.id(), each.offset(), each.metadata(), round);
+                CommittedOffset offset = copyOf(
+                        source.groupId(),
+                        new TopicPartition(topic.name(), topic.id(), each.partition()),
+                        each.offset(),
+                        each.metadata(),
+                        round);
                 records.add(GroupRecords.copiedOffset(source.groupId(), topic.name(), each.partition(), offset, safe));
             }
         }
@@ -102,9 +113,21 @@ final class CopiedOffsets {
     }
 
     /** Has no leader epoch: the source's would make consumers wait for ever for one that high. */
-    CommittedOffset copyOf(UUID topicId, long offset, String metadata, long round) {
+    CommittedOffset copyOf(String groupId, TopicPartition partition, long offset, String metadata, long round) {
+        Group group = groups.get(groupId);
+        int topicPartitions = added.topicPartitions(group == null ? new OffsetTable() : group.offsets, partition);
         return new CommittedOffset(
-                offset, -1, metadata, clock.millis(), CommittedOffset.NO_EXPIRY, topicId, round, 0, 0);
+                offset,
+                -1,
+                metadata,
+                clock.millis(),
+                CommittedOffset.NO_EXPIRY,
+                partition.topicId(),
+                round,
+                recovered.term(partition),
+                topicPartitions,
+                0,
+                0);
     }
 
     /** Returns the {@linkplain CommittedOffset#handover handover} to store with a client's commit. */

@@ -5,6 +5,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.classic.Group;
 import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
@@ -79,7 +80,12 @@ public final class FailoverRewinds {
                 groupId,
                 entry.topic(),
                 entry.partition(),
-                copied.copyOf(topicId, resumed.offset(), resumed.metadata(), round));
+                copied.copyOf(
+                        groupId,
+                        new TopicPartition(entry.topic(), topicId, entry.partition()),
+                        resumed.offset(),
+                        resumed.metadata(),
+                        round));
     }
 
     private Stream<Entry> entries(String groupId, Set<UUID> topics) {

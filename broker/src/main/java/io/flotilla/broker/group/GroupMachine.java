@@ -81,6 +81,9 @@ public final class GroupMachine implements CoordinatorMachine {
     private final Offsets offsets;
     private final Pauses pauses;
     private final CopiedOffsets copied;
+    private final AddedPartitions added;
+    private final RecoveredOffsets recovered;
+    private final GroupWalks walks;
     private final Retention retention;
     private final HeapAccount account;
     private final RebalanceLog history;
@@ -118,10 +121,23 @@ public final class GroupMachine implements CoordinatorMachine {
         this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::shouldPause, history);
         this.joins = new Joins(groups, settings, clock, random, timers, rebalances, account);
         this.membership = new Membership(groups, rebalances);
-        this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());
-        this.offsets =
-                new Offsets(groups, ids, settings, clock, rebalances, pending, copied, pauses, plugins.metadata());
-        this.retention = new Retention(groups, ids, offsets, settings, timers, maxBatchBytes);
+        this.added = new AddedPartitions(context, pending, plugins.recoveries());
+        this.recovered = new RecoveredOffsets(groups, pending, plugins, timers);
+        this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, added, recovered, plugins.metadata());
+        this.offsets = new Offsets(
+                groups,
+                ids,
+                settings,
+                clock,
+                rebalances,
+                pending,
+                copied,
+                pauses,
+                added,
+                recovered,
+                plugins.metadata());
+        this.walks = new GroupWalks(groups, context);
+        this.retention = new Retention(ids, offsets, settings, timers, walks);
 
         plugins.types().forEach(type -> ids.add(type.apply(context)));
     }
@@ -240,6 +256,7 @@ public final class GroupMachine implements CoordinatorMachine {
      * The committed offset of each partition in order, null where there is none.
      *
      * @param requireStable whether {@link CommittedOffset#UNSTABLE} replaces offsets that a transaction may still change
+     * @throws CoordinatorException COORDINATOR_LOAD_IN_PROGRESS while an offset awaits the check after a recovery
      */
     public Outcome<List<CommittedOffset>> fetch(
             String groupId, List<TopicPartition> partitions, boolean requireStable) {
@@ -257,6 +274,12 @@ public final class GroupMachine implements CoordinatorMachine {
         if (error != ErrorCode.NONE) {
             throw new CoordinatorException(error, error.message());
         }
+    }
+
+    /** Fails as {@link #fetch} does while any offset of the group awaits the check after a recovery. */
+    public GroupMachine withCheckedOffsets(String groupId) {
+        recovered.requireChecked(groupId);
+        return this;
     }
 
     /** All committed offsets by topic and partition. */
@@ -356,6 +379,16 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     @Override
+    public void topicsGrew(Map<String, Integer> before) {
+        walks.walk(group -> added.startsAfterGrowth(group, before));
+    }
+
+    @Override
+    public void partitionsRecovered() {
+        recovered.checkAll();
+    }
+
+    @Override
     public void replayMarker(TransactionMarker marker) {
         pending.end(marker.producerId(), marker.commit(), this::putOffset);
     }
@@ -406,6 +439,8 @@ public final class GroupMachine implements CoordinatorMachine {
         ids.types().forEach(GroupType::loaded);
         pauses.loaded();
         retention.start();
+        walks.walk(added::startsAfterLoad);
+        recovered.checkAll();
         account.loaded();
     }
 

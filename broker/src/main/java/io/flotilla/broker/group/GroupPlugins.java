@@ -1,6 +1,7 @@
 package io.flotilla.broker.group;
 
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.MetadataImage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +21,9 @@ public record GroupPlugins(
         Supplier<MetadataImage> metadata,
         Supplier<CompletableFuture<Void>> refreshed,
         Executor background,
+        Recoveries recoveries,
         List<Function<GroupContext, GroupType>> types) {
     /** Classic groups only. */
     public static final GroupPlugins NONE =
-            new GroupPlugins(() -> MetadataImage.EMPTY, Futures::done, Runnable::run, List.of());
+            new GroupPlugins(() -> MetadataImage.EMPTY, Futures::done, Runnable::run, Recoveries.NONE, List.of());
 }

@@ -71,6 +71,11 @@ public interface GroupType {
     /** Returns the topics that the members read. Their offsets neither expire nor can be deleted. */
     Set<String> subscribedTopics(String groupId);
 
+    /** Returns, by topic, one more than the highest partition that a member is assigned; nothing if members get other work. */
+    default Map<String, Integer> assignedPartitions(String groupId) {
+        return Map.of();
+    }
+
     /** Returns whether a pause stops the members of such groups. */
     default boolean canPause() {
         return false;

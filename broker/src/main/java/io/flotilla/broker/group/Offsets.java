@@ -47,6 +47,8 @@ final class Offsets {
     private final PendingOffsets pending;
     private final CopiedOffsets copied;
     private final Pauses pauses;
+    private final AddedPartitions added;
+    private final RecoveredOffsets recovered;
     private final Supplier<MetadataImage> images;
 
     Offsets(
@@ -58,6 +60,8 @@ final class Offsets {
             PendingOffsets pending,
             CopiedOffsets copied,
             Pauses pauses,
+            AddedPartitions added,
+            RecoveredOffsets recovered,
             Supplier<MetadataImage> images) {
         this.groups = groups;
         this.ids = ids;
@@ -67,6 +71,8 @@ final class Offsets {
         this.pending = pending;
         this.copied = copied;
         this.pauses = pauses;
+        this.added = added;
+        this.recovered = recovered;
         this.images = images;
     }
 
@@ -111,7 +117,17 @@ final class Offsets {
             TopicPartition partition = each.partition();
             long origin = CommittedOffset.origin(0, copied.handover(stored, partition));
             CommittedOffset offset = new CommittedOffset(
-                    each.offset(), each.leaderEpoch(), metadata, now, expiry, partition.topicId(), origin, 0, 0);
+                    each.offset(),
+                    each.leaderEpoch(),
+                    metadata,
+                    now,
+                    expiry,
+                    partition.topicId(),
+                    origin,
+                    recovered.term(partition),
+                    added.topicPartitions(stored, partition),
+                    0,
+                    0);
             long replaced = liveSeek ? pauses.replacedBy(stored, each) : LiveSeek.NONE;
             records.add(
                     GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset, replaced));
@@ -224,9 +240,13 @@ final class Offsets {
         for (TopicPartition each : partitions) {
             CommittedOffset offset = group == null ? null : group.offsets.get(each.topic(), each.partition());
             if (requireStable && pending.contains(groupId, each.topic(), each.partition())) {
-                offset = CommittedOffset.UNSTABLE;
+                found.add(CommittedOffset.UNSTABLE);
+            } else if (offset != null && offset.isFor(each.topicId())) {
+                recovered.requireChecked(groupId, each.topic(), each.partition(), offset);
+                found.add(offset);
+            } else {
+                found.add(group == null ? null : added.unwrittenStart(group, each));
             }
-            found.add(offset != null && offset.isFor(each.topicId()) ? offset : null);
         }
         if (group != null) {
             pauses.fetched(group, partitions);

@@ -12,6 +12,12 @@ public interface CoordinatorMachine extends StateMachine {
         return Outcome.read(null);
     }
 
+    /** Takes the topics that have more partitions than in the previous metadata image: their earlier counts, by name. */
+    default void topicsGrew(Map<String, Integer> before) {}
+
+    /** Learns that the metadata has recorded a forced recovery. */
+    default void partitionsRecovered() {}
+
     /** Starts to remove expired state without waiting for the next regular check. */
     default void expireNow() {}
 }

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
@@ -291,8 +292,12 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
 
     /** Makes the active machines apply a shorter expiry time at once. */
     public final void expireNow() {
+        tellAll(CoordinatorMachine::expireNow);
+    }
+
+    private void tellAll(Consumer<S> event) {
         slots.values().forEach(slot -> slot.host().execute(machine -> {
-            machine.expireNow();
+            event.accept(machine);
             return Outcome.read(null);
         }));
     }
@@ -361,7 +366,26 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
             return;
         }
         Map<String, UUID> deleted = new LinkedHashMap<>();
-        image.topicsGoneSince(before).forEach(topic -> deleted.put(topic.name(), topic.id()));
+        Map<String, Integer> grown = new LinkedHashMap<>();
+        boolean recovered = false;
+        for (UUID id : image.topicsChangedSince(before)) {
+            TopicInfo old = before.topic(id);
+            TopicInfo now = image.topic(id);
+            if (old != null && now == null) {
+                deleted.put(old.name(), id);
+            } else if (old != null && now != null) {
+                if (now.partitions() > old.partitions()) {
+                    grown.put(now.name(), old.partitions());
+                }
+                recovered |= now.wasRecoveredSince(old);
+            }
+        }
+        if (!grown.isEmpty()) {
+            tellAll(machine -> machine.topicsGrew(grown));
+        }
+        if (recovered) {
+            tellAll(CoordinatorMachine::partitionsRecovered);
+        }
         if (!deleted.isEmpty()) {
             slots.values().forEach(slot -> slot.host().execute(machine -> machine.topicsDeleted(deleted)));
         }

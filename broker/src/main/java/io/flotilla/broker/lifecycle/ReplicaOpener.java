@@ -406,6 +406,14 @@ public final class ReplicaOpener {
                 .map(at -> new ConfigurationAt(at.index(), ConfigurationCodec.read(Unpooled.wrappedBuffer(at.bytes()))))
                 .toList();
         Configuration members = configurations.get(configurations.size() - 1).configuration();
+        Decision decision = decide(log, alone, members);
+        if (decision == Decision.ONLY_REPLICA
+                && state.votedFor() != FORGOTTEN
+                && !log.id().equals(LogDirectories.METADATA)) {
+            // New records reuse the lost offsets, so groups and the object store must see a recovery.
+            state = new HardState(
+                    RecoveryTerms.next(state.term(), environment.clock().millis()), HardState.NOBODY);
+        }
         long base = log.firstIndex() - 1;
         VoteFloor floor = log.flags().voteFloor();
         return new DurableState(
@@ -419,7 +427,7 @@ public final class ReplicaOpener {
                 log.lastIndex(),
                 log.committedIndex(),
                 configurations,
-                !decide(log, alone, members).votes(),
+                !decision.votes(),
                 log.flags().isIncomplete(),
                 new LostTail(floor.term(), floor.index()));
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
@@ -33,6 +34,19 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
     /** Whether there is a partition of this number, which may be anything. */
     public boolean hasPartition(int partition) {
         return partition >= 0 && partition < partitions();
+    }
+
+    /** Whether a partition was added to the topic after its creation. */
+    public boolean wasAdded(int partition) {
+        return assignments.get(partition).founding().offset()
+                > assignments.get(0).founding().offset();
+    }
+
+    /** Whether the metadata has recorded a forced recovery of a partition since an earlier state of this topic. */
+    public boolean wasRecoveredSince(TopicInfo earlier) {
+        return IntStream.range(0, Math.min(partitions(), earlier.partitions()))
+                .anyMatch(partition -> assignments.get(partition).recoveryTerm()
+                        != earlier.assignments.get(partition).recoveryTerm());
     }
 
     /** For each partition, the node ids of its replicas, the preferred leader first. */

@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.internaltopic.Coordinators;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -33,12 +34,14 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
     public static final String TOPIC = TopicNames.SHARE_GROUP_STATE;
 
     private final StateMemory heap;
+    private final Recoveries recoveries;
     private final Clock clock;
     private final MetadataCache metadata;
 
     /** Creates the coordinators; {@code createTopic} requests the topic's creation, is called often and must not block. */
     public ShareCoordinators(
             StateMemory heap,
+            Recoveries recoveries,
             Clock clock,
             MetadataCache metadata,
             LeaderTable leaders,
@@ -46,6 +49,7 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
             Runnable createTopic) {
         super(TOPIC, clock, metadata, leaders, liveness, createTopic);
         this.heap = heap;
+        this.recoveries = recoveries;
         this.clock = clock;
         this.metadata = metadata;
     }
@@ -64,7 +68,7 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
     @Override
     protected ShareStateMachine newMachine(int partition, int term, Timers timers, IntSupplier maxBatchBytes) {
         return new ShareStateMachine(
-                clock, timers, heap, topic -> metadata.image().isDeleted(topic), this::partitionCount);
+                clock, timers, heap, recoveries, topic -> metadata.image().isDeleted(topic), this::partitionCount);
     }
 
     private int partitionCount(UUID topicId) {

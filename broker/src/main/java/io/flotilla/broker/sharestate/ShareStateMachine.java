@@ -8,6 +8,8 @@ import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.internaltopic.CoordinatorMachine;
+import io.flotilla.broker.internaltopic.Recoveries;
+import io.flotilla.broker.internaltopic.Rewinds;
 import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
@@ -44,7 +46,7 @@ public final class ShareStateMachine implements CoordinatorMachine {
     private static final short KEY_VERSION = 0;
 
     /** A share partition's key, entry and snapshot, without ranges. */
-    private static final int STATE_BYTES = 176;
+    private static final int STATE_BYTES = 192;
 
     private static final int RANGE_BYTES = 44;
 
@@ -55,6 +57,8 @@ public final class ShareStateMachine implements CoordinatorMachine {
     private final Timers timers;
     private final Predicate<UUID> isDeletedTopic;
     private final ToIntFunction<UUID> partitionCounts;
+    private final Recoveries recoveries;
+    private final Rewinds rewinds;
     private final HeapAccount heap;
     private final LogThrottle logThrottle;
     /** By group id. No inner map is empty. */
@@ -65,12 +69,15 @@ public final class ShareStateMachine implements CoordinatorMachine {
             Clock clock,
             Timers timers,
             StateMemory memory,
+            Recoveries recoveries,
             Predicate<UUID> isDeletedTopic,
             ToIntFunction<UUID> partitionCounts) {
         this.partitionCounts = partitionCounts;
         this.clock = clock;
         this.timers = timers;
         this.isDeletedTopic = isDeletedTopic;
+        this.recoveries = recoveries;
+        this.rewinds = new Rewinds(recoveries, timers, new RecoveredStates(this::partitionsOf, recoveries, clock));
         this.heap = new HeapAccount(memory);
         this.logThrottle = new LogThrottle(clock);
     }
@@ -84,6 +91,10 @@ public final class ShareStateMachine implements CoordinatorMachine {
         }
         if (stored == null && !request.create()) {
             return refuseRead(ErrorCode.GROUP_ID_NOT_FOUND);
+        }
+        if (stored != null
+                && recoveries.check(partition, stored.term(), stored.storedMs(), request.leaderEpoch()) != null) {
+            throw rewinds.postpone(request.groupId());
         }
         if (stored != null && request.leaderEpoch() < stored.leaderEpoch()) {
             return refuseRead(ErrorCode.FENCED_LEADER_EPOCH);
@@ -160,7 +171,8 @@ public final class ShareStateMachine implements CoordinatorMachine {
                 growth += partitions.containsKey(partition) ? 0 : STATE_BYTES;
                 Snapshot next = partitions
                         .getOrDefault(partition, created(partition, ShareState.UNSTARTED, now))
-                        .resetTo(reset.startOffset());
+                        .resetTo(reset.startOffset())
+                        .inTerm(recoveries.term(partition));
                 records.add(new MachineRecord(key(groupId, partition), next.encode(now)));
             }
         }
@@ -189,8 +201,9 @@ public final class ShareStateMachine implements CoordinatorMachine {
                             stored == null ? created(partition, ShareState.UNSTARTED, now) : stored, round, copy);
             if (next.isPresent()) {
                 growth += heapBytes(next.get()) - heapBytes(stored);
-                records.add(
-                        new MachineRecord(key(groupId, partition), next.get().encode(now)));
+                records.add(new MachineRecord(
+                        key(groupId, partition),
+                        next.get().inTerm(recoveries.term(partition)).encode(now)));
             }
         }
         heap.require(groupId, growth, false);
@@ -317,6 +330,12 @@ public final class ShareStateMachine implements CoordinatorMachine {
     public void loaded() {
         heap.loaded();
         timers.execute(() -> forgetTopics(isDeletedTopic));
+        partitionsRecovered();
+    }
+
+    @Override
+    public void partitionsRecovered() {
+        rewinds.check(groups.keySet());
     }
 
     @Override
@@ -354,7 +373,7 @@ public final class ShareStateMachine implements CoordinatorMachine {
         return groups.getOrDefault(groupId, Map.of());
     }
 
-    private static byte[] key(String groupId, PartitionId partition) {
+    static byte[] key(String groupId, PartitionId partition) {
         return MachineRecord.encode(
                 KEY_TYPE, new ShareSnapshotKey(groupId, partition.topicId(), partition.partition()), KEY_VERSION);
     }

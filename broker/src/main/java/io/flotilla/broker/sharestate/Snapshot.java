@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaderEpoch the highest term in which the partition's leader has read the state; -1 before the first read
  * @param copyRound the round of the mirror link that wrote the state; 0 once a leader has read it or an administrator has reset it
  * @param ahead of a {@linkplain CopiedStates copy}: the newest state, if that differs from {@code state}
+ * @param term the partition's term when the state was last read or set, by which a coordinator notices a later recovery; see {@code Recoveries}
+ * @param storedMs when a decoded snapshot was written, in milliseconds since the epoch
  */
 record Snapshot(
         long createdMs,
@@ -26,13 +28,16 @@ record Snapshot(
         int leaderEpoch,
         ShareState state,
         long copyRound,
-        @Nullable ShareState ahead) {
+        @Nullable ShareState ahead,
+        int term,
+        long storedMs) {
     static Snapshot created(long nowMs, int topicPartitions, ShareState state) {
-        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state, 0, null);
+        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state, 0, null, 0, nowMs);
     }
 
-    Snapshot readIn(int term) {
-        return new Snapshot(createdMs, topicPartitions, stateEpoch + 1, 0, term, state, 0, null);
+    Snapshot readIn(int leaderTerm) {
+        return new Snapshot(
+                createdMs, topicPartitions, stateEpoch + 1, 0, leaderTerm, state, 0, null, leaderTerm, storedMs);
     }
 
     Snapshot resetTo(long startOffset) {
@@ -49,7 +54,40 @@ record Snapshot(
                 leaderEpoch,
                 safe,
                 round,
-                newest.equals(safe) ? null : newest);
+                newest.equals(safe) ? null : newest,
+                term,
+                storedMs);
+    }
+
+    Snapshot inTerm(int newTerm) {
+        return new Snapshot(
+                createdMs,
+                topicPartitions,
+                stateEpoch,
+                sequence,
+                leaderEpoch,
+                state,
+                copyRound,
+                ahead,
+                newTerm,
+                storedMs);
+    }
+
+    /** Returns the snapshot for a log whose records changed from {@code endOffset} on. A restore may also have lowered the log's term. */
+    Snapshot limitedTo(long endOffset, int newTerm) {
+        ShareState safe = state.before(endOffset);
+        ShareState newest = newest().before(endOffset);
+        return new Snapshot(
+                createdMs,
+                topicPartitions,
+                stateEpoch + 1,
+                0,
+                Math.min(leaderEpoch, Math.abs(newTerm)),
+                safe,
+                copyRound,
+                newest.equals(safe) ? null : newest,
+                newTerm,
+                storedMs);
     }
 
     ShareState newest() {
@@ -57,7 +95,8 @@ record Snapshot(
     }
 
     Snapshot next(ShareState written) {
-        return new Snapshot(createdMs, topicPartitions, stateEpoch, sequence + 1, leaderEpoch, written, 0, null);
+        return new Snapshot(
+                createdMs, topicPartitions, stateEpoch, sequence + 1, leaderEpoch, written, 0, null, term, storedMs);
     }
 
     boolean hasSameWriter(Snapshot other) {
@@ -69,6 +108,7 @@ record Snapshot(
                 .createTimestamp(createdMs)
                 .topicPartitions(topicPartitions)
                 .copyRound(copyRound)
+                .partitionTerm(term)
                 .writeTimestamp(nowMs)
                 .stateEpoch(stateEpoch)
                 .snapshotEpoch(sequence)
@@ -94,6 +134,8 @@ record Snapshot(
                 value.leaderEpoch(),
                 ShareState.of(value),
                 value.copyRound(),
-                value.newest() == null ? null : ShareState.decode(value.newest()));
+                value.newest() == null ? null : ShareState.decode(value.newest()),
+                value.partitionTerm(),
+                value.writeTimestamp());
     }
 }

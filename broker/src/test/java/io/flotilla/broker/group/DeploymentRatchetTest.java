@@ -17,6 +17,7 @@ import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.group.share.ShareRules;
 import io.flotilla.broker.group.streams.StreamsGroups;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metrics.Counter;
@@ -99,6 +100,7 @@ class DeploymentRatchetTest {
                     metadata::image,
                     Futures::done,
                     loop,
+                    Recoveries.NONE,
                     List.of(
                             context -> new ConsumerGroups(context, ConsumerSettings.of(config)),
                             context -> new ShareGroups(context, new ShareRules(configs, size, rebalances), null),

@@ -18,6 +18,7 @@ import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.classic.SyncCommand;
 import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
 import java.nio.ByteBuffer;
@@ -50,6 +51,9 @@ public final class GroupBed {
     MetadataImage image = MetadataImage.EMPTY;
     /** The other group types of the next coordinator. */
     List<Function<GroupContext, GroupType>> types = List.of();
+
+    /** What the next coordinator knows of partitions' terms. */
+    Recoveries recoveries = Recoveries.NONE;
 
     private int uuids;
 
@@ -175,7 +179,7 @@ public final class GroupBed {
                         timers,
                         maxBatchBytes,
                         heap,
-                        new GroupPlugins(() -> image, Futures::done, Runnable::run, types)),
+                        new GroupPlugins(() -> image, Futures::done, Runnable::run, recoveries, types)),
                 loop);
     }
 

@@ -8,6 +8,7 @@ import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.model.Remains;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import java.io.IOException;
@@ -61,7 +62,7 @@ class ForceDamagedReplicaTest extends DamageFixture {
 
         ForceReplicaResponse forced = recover();
         assertThat(forced.highWatermark()).isEqualTo(1);
-        assertThat(forced.term()).as("whoever read on is to notice").isGreaterThan(term);
+        assertThat(forced.term()).as("whoever read on is to notice").isGreaterThan(RecoveryTerms.lastBeforeGap(term));
         assertThat(cluster.broker(1).replicas().damaged()).isEmpty();
         assertThat(disk().list(LOG)).anyMatch(name -> name.endsWith(".quarantine"));
         cluster.produce(1, Batches.of("d"));

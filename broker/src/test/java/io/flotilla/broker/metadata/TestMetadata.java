@@ -2,6 +2,7 @@ package io.flotilla.broker.metadata;
 
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.Message;
@@ -30,6 +31,12 @@ public final class TestMetadata implements MetadataCache {
                 .partitions(Collections.nCopies(partitions, partition))
                 .build());
         return image.topic(name);
+    }
+
+    public void addPartitions(String name, int count) {
+        TopicInfo topic = image.topic(name);
+        var partition = new ClusterPartitionsRecord.Partition(List.of(1));
+        apply(new ClusterPartitionsRecord(topic.id(), topic.partitions(), Collections.nCopies(count, partition)));
     }
 
     public void configureGroup(String id, String name, String value) {

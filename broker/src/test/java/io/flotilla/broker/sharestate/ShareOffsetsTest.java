@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.internaltopic.CoordinatorClient;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.TestLiveness;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
@@ -32,6 +33,7 @@ class ShareOffsetsTest {
     private final TestMetadata metadata = new TestMetadata();
     private final ShareCoordinators coordinators = new ShareCoordinators(
             TestMemory.create(loop),
+            Recoveries.NONE,
             loop,
             metadata,
             partition -> new LeaderTable.Leader(1, 1),

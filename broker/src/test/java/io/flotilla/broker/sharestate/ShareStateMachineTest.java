@@ -8,6 +8,7 @@ import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.ReadShareStateResponse;
@@ -185,7 +186,8 @@ class ShareStateMachineTest {
                     compacted.addFirst(record);
                 }
             }
-            ShareStateMachine replayed = new ShareStateMachine(loop, null, heap, deletedTopics::contains, topic -> 0);
+            ShareStateMachine replayed =
+                    new ShareStateMachine(loop, null, heap, Recoveries.NONE, deletedTopics::contains, topic -> 0);
             compacted.forEach(replayed::replay);
             assertThat(replayed.offsets(offsets().build()).response().positions())
                     .containsExactlyInAnyOrderElementsOf(positions());
@@ -213,8 +215,8 @@ class ShareStateMachineTest {
     private MachineHost<ShareStateMachine> newHost() {
         return new MachineHost<>(
                 "state",
-                (term, timers, maxBatchBytes) ->
-                        new ShareStateMachine(loop, timers, heap, deletedTopics::contains, topic -> partitionCount),
+                (term, timers, maxBatchBytes) -> new ShareStateMachine(
+                        loop, timers, heap, Recoveries.NONE, deletedTopics::contains, topic -> partitionCount),
                 loop);
     }
 

@@ -33,13 +33,23 @@ public final class RecoveryTerms {
      * @param nowMs milliseconds since the epoch
      */
     public static int next(int currentTerm, long nowMs) {
-        int time = (int) (nowMs / TERM_MS);
+        return Math.max(currentTerm + SKIPPED, at(nowMs));
+    }
+
+    /** Returns the lowest term that a recovery takes at a time, in milliseconds since the epoch. */
+    public static int at(long timeMs) {
+        int time = (int) (timeMs / TERM_MS);
         // A clock that was never set starts in 1970.
-        return Math.max(currentTerm + SKIPPED, time < MIN_TERM ? MIN_TERM + time : time);
+        return time < MIN_TERM ? MIN_TERM + time : time;
+    }
+
+    /** Returns the highest term that follows this one without a recovery. */
+    public static int lastBeforeGap(int term) {
+        return Math.max(LAST_BEFORE_RECOVERY, term + SKIPPED / 2 - 1);
     }
 
     /** Whether a recovery lies between two terms of a group. */
     public static boolean isRecoveryBetween(int earlier, int later) {
-        return later >= MIN_TERM && later - earlier >= SKIPPED / 2;
+        return later > lastBeforeGap(earlier);
     }
 }

@@ -191,8 +191,9 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     private CompletableFuture<OffsetFetchResponse.Group> fetchAll(
             OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
         return GroupCalls.part(
-                coordinators.read(
-                        group.groupId(), machine -> checked(machine, group).fetchAll(group.groupId(), requireStable)),
+                coordinators.read(group.groupId(), machine -> checked(machine, group)
+                        .withCheckedOffsets(group.groupId())
+                        .fetchAll(group.groupId(), requireStable)),
                 all -> everything(group, image, byId, all),
                 error -> failed(group, error));
     }

@@ -29,6 +29,7 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.internaltopic.ExpiryTime;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -58,6 +59,7 @@ public final class GroupComponent implements Component {
     private final InternalTopics internalTopics;
     private final List<Function<GroupContext, GroupType>> types;
     private final StateMemory heap;
+    private final Recoveries recoveries;
     private final GroupCoordinators groups;
     private final ExpiryTime retention = new ExpiryTime();
 
@@ -76,6 +78,12 @@ public final class GroupComponent implements Component {
                         "flotilla_group_coordinator_heap_limit_bytes",
                         "The heap at which this broker refuses new groups")
                 .follow(heap::limitBytes);
+        this.recoveries = new Recoveries(
+                parts.metadata()::image,
+                parts.leaders(),
+                parts.fitness()::isAlive,
+                parts.controller()::askBroker,
+                parts.environment().clock().millis());
         this.groups = new GroupCoordinators(
                 GroupSettings.of(parts.config(), retention),
                 heap,
@@ -83,6 +91,7 @@ public final class GroupComponent implements Component {
                         parts.metadata()::image,
                         () -> parts.assignments().refreshed(),
                         parts.environment().scheduler().blocking(),
+                        recoveries,
                         types),
                 parts.environment().clock(),
                 parts.environment().random(),
@@ -112,6 +121,10 @@ public final class GroupComponent implements Component {
     /** Returns the memory of groups, which the state of share partitions uses too. */
     public StateMemory heap() {
         return heap;
+    }
+
+    Recoveries recoveries() {
+        return recoveries;
     }
 
     public GroupCoordinators coordinators() {

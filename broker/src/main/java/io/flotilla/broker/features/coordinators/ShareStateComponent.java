@@ -44,7 +44,13 @@ public final class ShareStateComponent implements Component {
         this.parts = parts;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.coordinators = new ShareCoordinators(
-                groups.heap(), clock, parts.metadata(), parts.leaders(), parts.fitness(), this::createTopic);
+                groups.heap(),
+                groups.recoveries(),
+                clock,
+                parts.metadata(),
+                parts.leaders(),
+                parts.fitness(),
+                this::createTopic);
         CoordinatorClient client = clientOf(coordinators, parts);
         Counter writes = parts.metrics()
                 .counter("flotilla_share_state_writes", "Committed writes of the state of share partitions led here");

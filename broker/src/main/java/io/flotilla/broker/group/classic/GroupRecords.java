@@ -87,7 +87,7 @@ public final class GroupRecords {
                 groupId, topic, partition, offset, OffsetCommitValue.builder().replaced(replaced));
     }
 
-    /** Returns the record of an offset that a mirror link copied. */
+    /** Returns the record of an offset with its safe offset, which differs only if a mirror link copied it. */
     public static MachineRecord copiedOffset(
             String groupId, String topic, int partition, CommittedOffset offset, SafeOffset safe) {
         OffsetCommitValue.Builder value = OffsetCommitValue.builder();
@@ -109,6 +109,8 @@ public final class GroupRecords {
                 .topicId(offset.topicId())
                 .copyRound(offset.copyRound())
                 .handover(offset.handover())
+                .partitionTerm(offset.term())
+                .topicPartitions(offset.topicPartitions())
                 .build();
         return new MachineRecord(offsetKey(groupId, topic, partition), encode(version, value, version));
     }
@@ -135,6 +137,8 @@ public final class GroupRecords {
                 value.expireTimestamp(),
                 value.topicId(),
                 CommittedOffset.origin(value.copyRound(), value.handover()),
+                value.partitionTerm(),
+                value.topicPartitions(),
                 0,
                 0);
     }

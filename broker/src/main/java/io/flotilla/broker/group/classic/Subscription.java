@@ -1,11 +1,17 @@
 package io.flotilla.broker.group.classic;
 
+import io.flotilla.wire.message.ConsumerProtocolAssignment;
+import io.flotilla.wire.message.MalformedMessageException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -31,6 +37,28 @@ public final class Subscription {
             }
         }
         return all;
+    }
+
+    /** Returns, by topic, one more than the highest partition that a member is assigned. */
+    public static Map<String, Integer> assignedPartitions(Group group) {
+        Map<String, Integer> counts = new HashMap<>();
+        if (PROTOCOL_TYPE.equals(group.protocolType)) {
+            group.members().forEach(member -> addAssigned(member.assignment, counts));
+        }
+        return counts;
+    }
+
+    /** All versions begin like version 0. */
+    private static void addAssigned(byte[] assignment, Map<String, Integer> counts) {
+        try {
+            ByteBuf in = Unpooled.wrappedBuffer(assignment).skipBytes(Short.BYTES);
+            for (var topic : ConsumerProtocolAssignment.read(in, (short) 0).assignedPartitions()) {
+                topic.partitions()
+                        .forEach(partition -> counts.merge(topic.topic(), Math.max(0, partition + 1), Math::max));
+            }
+        } catch (MalformedMessageException | IndexOutOfBoundsException e) {
+            // The member has no assignment, or one in a format of its own.
+        }
     }
 
     /** Returns whether a member's new protocols name other topics than its present ones. */

@@ -13,6 +13,8 @@ import java.util.UUID;
  * @param topicId {@link TopicPartition#NO_TOPIC_ID} when it was written without one
  * @param origin if positive, the {@link #copyRound}; otherwise the complement of the {@link #handover}. No offset has both, and one field
  *     for the two saves heap in each of millions of offsets.
+ * @param term the partition's term when the offset was stored, by which a coordinator notices a later recovery; see {@code Recoveries}
+ * @param topicPartitions partitions from this number on were added while the group read the topic; 0 if unknown
  * @param advance how far it lies beyond the partition's previous commit; only in memory
  * @param intervalMs since that commit; 0 if unknown; only in memory
  */
@@ -24,15 +26,18 @@ public record CommittedOffset(
         long expireTimestamp,
         UUID topicId,
         long origin,
+        int term,
+        int topicPartitions,
         int advance,
         int intervalMs) {
     /** An offset that a client committed. */
     public CommittedOffset(
             long offset, int leaderEpoch, String metadata, long commitTimestamp, long expireTimestamp, UUID topicId) {
-        this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, 0, 0, 0);
+        this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, 0, 0, 0, 0, 0);
     }
 
-    private static final int OWN_BYTES = 104;
+    /** The heap of an offset without metadata, as an entry of a map. */
+    public static final int OWN_BYTES = 112;
 
     /** An application that commits beside its client's auto-commit sends each offset twice within this time. That counts as one commit. */
     private static final long DUPLICATE_MS = 1_000;
@@ -64,8 +69,27 @@ public record CommittedOffset(
                 expireTimestamp,
                 topicId.equals(sibling.topicId) ? sibling.topicId : topicId,
                 origin,
+                term,
+                topicPartitions,
                 duplicate ? previous.advance : moved,
                 duplicate ? previous.intervalMs : elapsedMs);
+    }
+
+    /** Returns this offset for a log whose records changed from {@code endOffset} on. An offset that moves loses its epoch and metadata. */
+    public CommittedOffset limitedTo(long endOffset, int newTerm) {
+        boolean moves = offset > endOffset;
+        return new CommittedOffset(
+                moves ? endOffset : offset,
+                moves ? -1 : leaderEpoch,
+                moves ? "" : metadata,
+                commitTimestamp,
+                expireTimestamp,
+                topicId,
+                origin,
+                newTerm,
+                topicPartitions,
+                advance,
+                intervalMs);
     }
 
     private static int distance(long from, long to) {

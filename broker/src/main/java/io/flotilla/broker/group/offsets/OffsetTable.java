@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** The committed offsets of one group, by topic and partition. */
 public final class OffsetTable {
@@ -24,6 +25,9 @@ public final class OffsetTable {
     private static final class Topic extends TreeMap<Integer, CommittedOffset> {
         /** The earliest time at which the group is known to have read the topic. Not stored: a replay finds the oldest commit. */
         long readSinceMs = Long.MAX_VALUE;
+
+        /** The last offset with the highest {@link CommittedOffset#topicPartitions} among those of the newest topic id. */
+        CommittedOffset widest;
     }
 
     /** The offsets that a live seek wrote. Null while there are none, as in nearly all groups. */
@@ -77,8 +81,23 @@ public final class OffsetTable {
                 partitions.isEmpty() ? offset : partitions.firstEntry().getValue();
         CommittedOffset stored = offset.after(before, sibling);
         partitions.put(partition, stored);
+        CommittedOffset widest = partitions.widest;
+        if (widest == null || !widest.isFor(stored.topicId()) || widest.topicPartitions() <= stored.topicPartitions()) {
+            partitions.widest = stored;
+        }
         commitIntervalMs = stored.intervalMs();
         return growth - endSeek(topic, partition) - dropSafeOffset(topic, partition);
+    }
+
+    /** Replaces an offset by one of the same size, without the effects of a commit. */
+    public void replace(String topic, int partition, CommittedOffset offset) {
+        topics.get(topic).replace(partition, offset);
+    }
+
+    /** Returns the highest {@link CommittedOffset#topicPartitions} that the group has stored in a topic; 0 if there is none. */
+    public int topicPartitions(String topic, UUID topicId) {
+        Topic known = topics.get(topic);
+        return known == null || !known.widest.isFor(topicId) ? 0 : known.widest.topicPartitions();
     }
 
     /** Notes a time at which the group read a topic, and returns the earliest such time. Only a topic with offsets remembers it. */

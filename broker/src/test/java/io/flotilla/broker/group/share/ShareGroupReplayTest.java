@@ -14,6 +14,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupPlugins;
 import io.flotilla.broker.group.classic.GroupSettings;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metrics.Metrics;
@@ -152,6 +153,7 @@ class ShareGroupReplayTest {
                 metadata::image,
                 Futures::done,
                 Runnable::run,
+                Recoveries.NONE,
                 List.of(context -> new ShareGroups(context, RULES, id -> CompletableFuture.completedFuture(null))));
         return new GroupMachine(
                 new GroupSettings(6_000, 300_000, 10, 0, () -> 60_000, 60_000, 100),

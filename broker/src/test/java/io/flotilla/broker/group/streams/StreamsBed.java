@@ -20,6 +20,7 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.group.streams.topology.Status;
 import io.flotilla.broker.group.streams.topology.Topologies;
+import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataState;
@@ -204,6 +205,7 @@ final class StreamsBed {
                 () -> metadata.image(),
                 Futures::done,
                 loop,
+                Recoveries.NONE,
                 List.of(context -> new StreamsGroups(context, CONFIGS, MAX_SIZE, REBALANCES, this::highWatermarks)));
         RandomSource random = new RandomSource() {
             @Override

@@ -122,6 +122,7 @@ final class OffsetSteps {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
         client.condition(group.overtaken, "a plain commit after a transactional one");
+        client.condition(topics.grown, "a topic has grown");
         var asked = new OffsetFetchRequestGroup().setGroupId(group.id).setTopics(null);
         if (dice.chance(50)) {
             Identity sender = group.sender(dice);

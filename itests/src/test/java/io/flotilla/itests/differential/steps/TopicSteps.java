@@ -128,6 +128,7 @@ public final class TopicSteps implements Family {
         client.condition(request.topics().stream().anyMatch(topic -> topic.count() > 10_000), "over 10,000 partitions");
         var response = client.anyUser().send(request, CreatePartitionsResponseData.class);
         if (!request.validateOnly()) {
+            topics.grown |= response.results().stream().anyMatch(topic -> topic.errorCode() == 0);
             topics.refresh(response.results().stream()
                     .filter(topic -> topic.errorCode() == 0)
                     .map(topic -> topic.name())

@@ -33,6 +33,9 @@ public final class Topics {
 
     private final Map<String, Integer> incarnations = new HashMap<>();
 
+    /** Whether a request has added partitions to a topic. */
+    public boolean grown;
+
     private Topics(Client client) {
         this.client = client;
     }

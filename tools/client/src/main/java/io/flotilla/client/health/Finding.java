@@ -125,9 +125,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
         RESTORED_FROM_SNAPSHOTS(
                 Severity.INFO,
-                "Transactions between the snapshots may be partial: check your applications' data. Groups can skip records"
-                        + " until `flotilla group seek --regex '.*' --backward-only --to-time TIME` moves them back to before the oldest"
-                        + " snapshot. Restart the clients that kept"
+                "Transactions between the snapshots may be partial: check your applications' data. Restart the clients that kept"
                         + " running, because new records reuse the lost offsets. The brokers' logs name each partition's offset;"
                         + " see docs/operate/recovery.md."),
         FEATURE_UPGRADES_OFF(

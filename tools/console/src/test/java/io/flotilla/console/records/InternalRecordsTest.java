@@ -28,7 +28,7 @@ class InternalRecordsTest {
         List<ShareSnapshotValue.Batch> batches = List.of(
                 new ShareSnapshotValue.Batch(40, 41, (byte) 2, (short) 1),
                 new ShareSnapshotValue.Batch(42, 42, (byte) 4, (short) 5));
-        ByteBuf value = value(0, new ShareSnapshotValue(1, 2, 3, 40, 3, 0, 0, batches, 0, 0, null)::write);
+        ByteBuf value = value(0, new ShareSnapshotValue(1, 2, 3, 40, 3, 0, 0, batches, 0, 0, null, 0)::write);
 
         assertThat(json(SHARES, key, null)).isEqualTo("""
                 {"groupId":"workers","topicId":"AAAAAAAAAAAAAAAAAAAAAQ","partition":3,"type":"ShareSnapshot"}""");
