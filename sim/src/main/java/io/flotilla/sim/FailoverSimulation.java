@@ -8,7 +8,6 @@ import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.ledger.Ledger;
 import io.flotilla.sim.ledger.Loss;
 import io.flotilla.sim.oracles.Oracle;
-import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
@@ -23,7 +22,6 @@ import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
@@ -47,7 +45,7 @@ public final class FailoverSimulation {
     private final RandomGenerator random;
     private final FailoverPlan plan;
     private final Switch kind;
-    private final ScriptedCluster primary;
+    private final RestoreOperator primary;
     private final ScriptedCluster standby;
     private final Ledger ledger;
 
@@ -70,7 +68,7 @@ public final class FailoverSimulation {
         return SimResult.of(options, failure, world, run.ledger.acknowledged().size(), 0, 0);
     }
 
-    private ScriptedCluster newSite(Subnet subnet, Variant variant) {
+    private RestoreOperator newSite(Subnet subnet, Variant variant) {
         SimCluster cluster = new SimCluster(
                 subnet,
                 plan.brokers(subnet),
@@ -82,7 +80,7 @@ public final class FailoverSimulation {
                 false,
                 plan.properties(subnet));
         cluster.stopObserving();
-        return new ScriptedCluster(network, cluster, subnet);
+        return new RestoreOperator(network, cluster, subnet);
     }
 
     private void play() {
@@ -90,8 +88,7 @@ public final class FailoverSimulation {
         setUp();
         startClients(Subnet.PRIMARY);
         awaitCopiedGroups();
-        // With this default, the queue drops the waiting jobs unless the standby has its start offset.
-        primary.configure(ConfigRequests.group(Ledger.QUEUE, Map.of("share.auto.offset.reset", "latest")));
+
         if (random.nextBoolean()) {
             // Otherwise the queue is ahead of the link, and the standby gets no waiting job.
             ledger.stopQueue();
@@ -109,7 +106,7 @@ public final class FailoverSimulation {
         crashIf(Crash.BEFORE_THE_FAILOVER);
         standby.pass(random.nextInt(500));
         open();
-        Loss loss = kind == Switch.PROMOTION ? Loss.NONE : new Loss(0, ledger.mark(), false);
+        Loss loss = kind == Switch.PROMOTION ? Loss.NONE : new Loss(0, ledger.mark());
         primary.cluster.running().forEach(SimBroker::kill);
 
         startClients(Subnet.STANDBY);
@@ -134,7 +131,7 @@ public final class FailoverSimulation {
                 .topics(Ledger.topics(plan.primaryBrokers()))
                 .timeoutMs(ScriptedCluster.TIMEOUT_MS);
         primary.call(primary.cluster.broker(1), topics.build(), CreateTopicsResponse.class);
-        primary.configure(Ledger.QUEUE_SETTINGS);
+        primary.subscribe();
         alter(request(MirrorAction.CREATE).topics(".*").groups(".*"));
     }
 

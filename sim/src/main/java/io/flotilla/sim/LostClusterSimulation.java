@@ -133,7 +133,7 @@ public final class LostClusterSimulation {
         }
         startClients();
         operator.pass(1_000);
-        ledger.check(target, new Loss(saved, restored, false));
+        ledger.check(target, new Loss(saved, restored));
         trimAndAwaitErasure();
     }
 
@@ -169,7 +169,7 @@ public final class LostClusterSimulation {
                 .flatMap(broker -> broker.broker().replicas().all().stream())
                 .toList();
         Map<Origin, Long> ends = new LinkedHashMap<>();
-        for (Partition partition : Ledger.PARTITIONS) {
+        for (Partition partition : Ledger.partitionsIn(image)) {
             replicas.stream()
                     .filter(replica -> replica.name().equals(partition.toString()))
                     .forEach(replica -> ends.merge(origin(image, partition), replica.highWatermark(), Math::max));
@@ -227,7 +227,8 @@ public final class LostClusterSimulation {
         Revision newest = new Revision(Integer.MAX_VALUE, 0);
         store.inspect(objects -> {
             Backups backups = new Backups(objects);
-            for (Partition partition : plan.store() == Store.TIERS ? Ledger.PARTITIONS : List.<Partition>of()) {
+            for (Partition partition :
+                    plan.store() == Store.TIERS ? Ledger.partitionsIn(image) : List.<Partition>of()) {
                 Origin origin = origin(image, partition);
                 backups.savePartition(origin, newest, backups.partition(origin));
             }

@@ -11,23 +11,18 @@ import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
-import io.flotilla.sim.world.SimulationFailure;
+import io.flotilla.sim.world.Subnet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
-import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
-import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
-import io.flotilla.wire.message.ListOffsetsRequest;
-import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.OffsetCommitResponse;
-import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.ReplicaCodes;
 import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
@@ -36,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
@@ -44,15 +38,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RestoreOperator extends ScriptedCluster {
     private static final int DEADLOCK_SECONDS = 10;
-    private static final long LATEST = -1;
-
-    /** In offsets. More than the lagging group reads during the snapshots. */
-    private static final int MIN_BACKLOG = 20;
 
     private int waitedSeconds;
 
     RestoreOperator(SimNetwork network, SimCluster cluster) {
-        super(network, cluster);
+        this(network, cluster, Subnet.PRIMARY);
+    }
+
+    RestoreOperator(SimNetwork network, SimCluster cluster, Subnet subnet) {
+        super(network, cluster, subnet);
     }
 
     void setUp(int replicas, Map<String, String> topicSettings) {
@@ -66,113 +60,37 @@ final class RestoreOperator extends ScriptedCluster {
                         .build(),
                 CreateTopicsResponse.class);
         topics.forEach(topic -> configure(ConfigRequests.topic(topic.name(), topicSettings)));
+        subscribe();
+    }
+
+    /** Starts the groups and the queue at the end of their empty topics, as their first consumers would. */
+    void subscribe() {
         configure(Ledger.QUEUE_SETTINGS);
-    }
-
-    void resumeCleanup() {
-        configure(ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
-    }
-
-    /**
-     * Offsets from a newer snapshot would skip records, so the groups and the queue go back to a time. As with {@code group seek}, a queue
-     * that is behind that time restarts at its own start offset, and forgets the jobs that it has finished since.
-     *
-     * @param backwardOnly false also moves groups forward, against the runbook
-     */
-    void seekConsumers(long timeMs, boolean backwardOnly) {
-        for (Partition input : Ledger.ENTRIES) {
-            long target = offsetAt(input, timeMs);
-            for (String group : List.of(Ledger.GROUP, Ledger.LAGGING_GROUP)) {
-                long offset = committed(group, input);
-                if (offset > target || (offset >= 0 && !backwardOnly)) {
-                    commit(group, input, target);
-                }
-            }
+        createCoordinators();
+        for (Partition input : Ledger.FIRST_ENTRIES) {
+            commit(Ledger.GROUP, input, 0);
+            commit(Ledger.LAGGING_GROUP, input, 0);
         }
-        long start = queueStart();
-        if (start >= 0) {
-            long target = offsetAt(Ledger.RESULTS, timeMs);
-            seekQueue(backwardOnly ? Math.min(start, target) : target);
-        }
+        seekQueue(0);
     }
 
-    /**
-     * Lets time pass, and returns a time to seek to after a restore from snapshots that begin now. The lagging group has yet to read many
-     * entries from before it. The other group has processed them all, because a seek cannot bring back the results of earlier input.
-     */
-    long awaitSeekTime() {
-        Partition lagging = Ledger.LAGGING_INPUT;
-        awaitEachSecond(() -> {
-            long offset = committed(Ledger.LAGGING_GROUP, lagging);
-            return offset >= 0 && offsetAt(lagging, LATEST) - offset >= MIN_BACKLOG;
-        });
-        long timeMs = millis();
-        for (Partition input : Ledger.ENTRIES) {
-            awaitEachSecond(() -> committed(Ledger.GROUP, input) >= offsetAt(input, timeMs));
-        }
-        pass(500); // The results' markers are written.
-        return timeMs;
-    }
-
-    private void awaitEachSecond(BooleanSupplier progress) {
-        for (int second = 0; !progress.getAsBoolean(); second++) {
-            if (second == Simulation.PATIENCE_SECONDS) {
-                throw new SimulationFailure("the groups make no progress", null);
-            }
-            pass(1_000);
-        }
-    }
-
-    /** Returns the first offset from a time on, or the partition's end. */
-    private long offsetAt(Partition partition, long timeMs) {
-        var asked = ListOffsetsRequest.Partition.builder()
-                .partitionIndex(partition.number())
-                .timestamp(timeMs)
-                .build();
-        var request = ListOffsetsRequest.builder()
-                .replicaId(-1)
-                .topics(List.of(new ListOffsetsRequest.Topic(partition.topic(), List.of(asked))))
-                .timeoutMs(TIMEOUT_MS)
-                .build();
-        Function<ListOffsetsResponse, ListOffsetsResponse.Partition> answer =
-                response -> response.topics().get(0).partitions().get(0);
-        long offset = answer.apply(insist(request, ListOffsetsResponse.class, response -> answer.apply(response)
-                        .errorCode()))
-                .offset();
-        return offset >= 0 ? offset : offsetAt(partition, LATEST);
-    }
-
-    private long committed(String group, Partition input) {
-        return PlainRequests.committedOffset(
-                insist(PlainRequests.fetchOffset(group, input), OffsetFetchResponse.class, PlainRequests::errorOf));
-    }
-
-    /** Returns -1 if the queue has no start offset. */
-    private long queueStart() {
-        var request = new DescribeShareGroupOffsetsRequest(
-                List.of(new DescribeShareGroupOffsetsRequest.Group(Ledger.QUEUE, null)), false);
-        return insist(request, DescribeShareGroupOffsetsResponse.class, response -> response.groups()
-                        .get(0)
-                        .errorCode())
-                .groups()
-                .get(0)
-                .topics()
-                .stream()
-                .mapToLong(topic -> topic.partitions().get(0).startOffset())
-                .findAny()
-                .orElse(-1);
-    }
-
-    /** Restores the ledger's topics and offsets from what a lost cluster saved, and returns the answer for each partition. */
-    List<RestoreTopicResponse.Partition> restoreFromStore(MetadataImage lost) {
-        configure(Ledger.QUEUE_SETTINGS);
-        // This creates the coordinators' topic.
+    private void createCoordinators() {
         insist(
                 FindCoordinatorRequest.builder()
                         .coordinatorKeys(List.of(Ledger.GROUP))
                         .build(),
                 FindCoordinatorResponse.class,
                 response -> response.coordinators().get(0).errorCode());
+    }
+
+    void resumeCleanup() {
+        configure(ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
+    }
+
+    /** Restores the ledger's topics and offsets from what a lost cluster saved, and returns the answer for each partition. */
+    List<RestoreTopicResponse.Partition> restoreFromStore(MetadataImage lost) {
+        configure(Ledger.QUEUE_SETTINGS);
+        createCoordinators();
         List<RestoreTopicResponse.Partition> partitions = new ArrayList<>();
         for (String topic :
                 Ledger.PARTITIONS.stream().map(Partition::topic).distinct().toList()) {

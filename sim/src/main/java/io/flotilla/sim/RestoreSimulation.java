@@ -51,7 +51,7 @@ public final class RestoreSimulation {
     private final SimWorld world;
     private final RandomGenerator random;
     private final RestorePlan plan;
-    private final boolean seeksBackwardOnly;
+
     private final SimCluster cluster;
     private final RestoreOperator operator;
     private final Ledger ledger;
@@ -60,12 +60,15 @@ public final class RestoreSimulation {
     /** By the key of an acknowledged record, how many copies have it. */
     private final Map<String, Integer> copied = new TreeMap<>();
 
-    private RestoreSimulation(SimOptions options, Variant variant, RestorePlan plan, boolean seeksBackwardOnly) {
+    /** The oldest snapshot may predate the added partition, which then needs a forced recovery. */
+    private boolean mayLackPartition;
+
+    private RestoreSimulation(SimOptions options, Variant variant, RestorePlan plan) {
         this.world = new SimWorld(options.seed(), new Trace(options.readable()));
         SimNetwork network = new SimNetwork(world);
         this.random = world.newRandom();
         this.plan = plan;
-        this.seeksBackwardOnly = seeksBackwardOnly;
+
         this.cluster = new SimCluster(
                 plan.brokers(),
                 1 + random.nextInt(2),
@@ -91,12 +94,7 @@ public final class RestoreSimulation {
     }
 
     public static SimResult run(SimOptions options, Variant variant, RestorePlan plan) {
-        return run(options, variant, plan, true);
-    }
-
-    /** Without {@code seeksBackwardOnly}, the operator's seek also moves groups forward, past their backlog. */
-    public static SimResult run(SimOptions options, Variant variant, RestorePlan plan, boolean seeksBackwardOnly) {
-        RestoreSimulation run = new RestoreSimulation(options, variant, plan, seeksBackwardOnly);
+        RestoreSimulation run = new RestoreSimulation(options, variant, plan);
         SimWorld world = run.world;
         SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));
         return SimResult.of(options, failure, world, run.ledger.acknowledged().size(), 0, run.cluster.merges());
@@ -107,9 +105,9 @@ public final class RestoreSimulation {
         operator.setUp(plan.replicas(), RestorePlan.topicSettings(plan.store()));
         MetadataImage image = cluster.broker(1).broker().image();
         startClients();
-        operator.pass(2_000);
-        long seekTimeMs = plan.isOneMoment() ? 0 : operator.awaitSeekTime();
+        operator.pass(random.nextInt(2_000, 6_000));
         long firstCopy = ledger.mark();
+        mayLackPartition = !plan.isOneMoment() && !isAddedPartitionStored();
         Map<SimBroker, MemoryFileSystem> copies = plan.copies() == Copies.ARCHIVES ? archive() : snapshot();
 
         ledger.stop();
@@ -131,17 +129,28 @@ public final class RestoreSimulation {
         operator.pass(plan.keepsProducers() ? 2_000 : 0);
         producers.stop();
         if (plan.undo() == Undo.NEVER) {
-            if (!plan.isOneMoment()) {
-                operator.seekConsumers(seekTimeMs, seeksBackwardOnly);
-            }
-            check(new Loss(firstCopy, restored, !plan.isOneMoment() || plan.keepsProducers()), image, stored);
+
+            check(
+                    new Loss(firstCopy, restored, !plan.isOneMoment() || plan.keepsProducers(), !plan.isOneMoment()),
+                    image,
+                    stored);
         } else {
             ledger.startProducers(target);
             operator.pass(random.nextInt(4_000));
             ledger.stop();
             undo(originals);
-            check(new Loss(restored, ledger.mark(), false), image, stored);
+            check(new Loss(restored, ledger.mark()), image, stored);
         }
+    }
+
+    private boolean isAddedPartitionStored() {
+        String added = Ledger.ENTRIES.get(Ledger.FIRST_ENTRIES.size()).toString();
+        return plan.replicas()
+                == cluster.all().stream()
+                        .flatMap(broker -> broker.broker().replicas().all().stream())
+                        .filter(replica -> replica.name().equals(added)
+                                && replica.quorum().status().durableIndex() > 0)
+                        .count();
     }
 
     private void startClients() {
@@ -215,7 +224,7 @@ public final class RestoreSimulation {
             broker.start();
             operator.pass(random.nextInt(random.nextBoolean() ? 10 : 3_000));
         }
-        if (plan.copies() == Copies.CLOSE_SNAPSHOTS) {
+        if (plan.copies() == Copies.CLOSE_SNAPSHOTS || mayLackPartition) {
             operator.healByHand(histories -> histories.get(0));
             operator.pass(2_000); // A broker exits if it learns of its rollback late.
             operator.healByHand(histories -> histories.get(0));

@@ -89,13 +89,22 @@ final class Audit {
                 .filter(key -> Ledger.RESULTS.equals(read.get(key)))
                 .map(Copier::inputOf)
                 .collect(Collectors.toSet());
+        Set<String> lostResults = loss.losesOutput() ? processedDuring(loss) : Set.of();
+        Set<String> undecided = loss.losesOutput() ? unacknowledgedDuring(loss) : Set.of();
         read.forEach((key, partition) -> {
+            if (undecided.contains(key)) {
+                return; // The groups may have passed it as aborted, before the recovery gave up its marker.
+            }
             if (Ledger.ENTRIES.contains(partition) && !processed.contains(key)) {
-                found.add("input " + key + " lacks its result");
+                if (lostResults.contains(key)) {
+                    excuses.add(Excuse.LOST_OUTPUT);
+                } else {
+                    found.add("input " + key + " lacks its result");
+                }
             } else if (partition.equals(Ledger.RESULTS) && !consumed.worked.contains(key)) {
                 found.add("the queue has dropped job " + key);
             }
-            if (partition.equals(Ledger.LAGGING_INPUT) && !consumed.reported.contains(key)) {
+            if (Ledger.ENTRIES.contains(partition) && !consumed.reported.contains(key)) {
                 found.add("the lagging group has skipped " + key);
             }
         });
@@ -103,6 +112,22 @@ final class Audit {
             consumed.repeated.forEach(job -> found.add("the queue has repeated the finished job " + job));
         }
         return found;
+    }
+
+    /** Returns the inputs whose results were written by a transaction that the loss covers. */
+    private Set<String> processedDuring(Loss loss) {
+        return works.values().stream()
+                .filter(work -> loss.covers(work.begun, work.acknowledged))
+                .flatMap(work -> work.keys.getOrDefault(Ledger.RESULTS, List.of()).stream())
+                .map(Copier::inputOf)
+                .collect(Collectors.toSet());
+    }
+
+    private Set<String> unacknowledgedDuring(Loss loss) {
+        return works.values().stream()
+                .filter(work -> work.acknowledged == NEVER && loss.covers(work.begun, NEVER))
+                .flatMap(work -> work.keys.values().stream().flatMap(List::stream))
+                .collect(Collectors.toSet());
     }
 
     /** The excuses that {@link #violations} needed. */

@@ -6,23 +6,25 @@ import io.flotilla.check.Partition;
 import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.CoordinatorCalls;
 import io.flotilla.sim.workloads.Directory;
+import io.flotilla.sim.workloads.GroupStart;
 import io.flotilla.sim.workloads.PartitionReader;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.workloads.Workload;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.message.OffsetCommitResponse;
-import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A group that handles entries far slower than they arrive, and so keeps a backlog until the simulation concludes. On its client's loop. */
+/** One partition's consumer in a group that handles entries far slower than they arrive, and so keeps a backlog until the simulation concludes. On its client's loop. */
 final class LaggingGroup implements Workload {
-    private static final Partition INPUT = Ledger.LAGGING_INPUT;
+
     private static final int PAUSE_MS = 4_000;
 
     private final SimClient client;
+    private final Partition input;
+    private final GroupStart start;
     private final CoordinatorCalls coordinator;
     private final PartitionReader reader;
     private final Consumer<String> handled;
@@ -31,12 +33,20 @@ final class LaggingGroup implements Workload {
     private boolean concluded;
 
     /** @param handled gets the key of each entry, before the group commits it */
-    LaggingGroup(SimClient client, History history, int brokers, ClientOracle oracle, Consumer<String> handled) {
+    LaggingGroup(
+            SimClient client,
+            History history,
+            int brokers,
+            Partition input,
+            ClientOracle oracle,
+            Consumer<String> handled) {
         Directory directory = new Directory(client, brokers);
         this.client = client;
+        this.input = input;
+        this.start = new GroupStart(client, directory, Ledger.LAGGING_GROUP, input, GroupStart.Reset.LATEST);
         this.coordinator = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, Ledger.LAGGING_GROUP);
         this.reader = new PartitionReader(
-                client, history, directory, INPUT, oracle, PartitionReader.Reads.COMMITTED_ANYWHERE);
+                client, history, directory, input, oracle, PartitionReader.Reads.COMMITTED_ANYWHERE);
         this.handled = handled;
         reader.deliverTo(records -> {
             backlog.addAll(records);
@@ -46,14 +56,7 @@ final class LaggingGroup implements Workload {
 
     @Override
     public void start() {
-        client.after(
-                0,
-                () -> coordinator.call(
-                        PlainRequests.fetchOffset(Ledger.LAGGING_GROUP, INPUT),
-                        PlainRequests.OFFSET_FETCH_VERSION,
-                        OffsetFetchResponse.class,
-                        PlainRequests::errorOf,
-                        answer -> reader.start(Math.max(0, PlainRequests.committedOffset(answer.response())))));
+        client.after(0, () -> start.find(reader::start));
     }
 
     private void work() {
@@ -67,7 +70,7 @@ final class LaggingGroup implements Workload {
         Event.Read entry = backlog.remove();
         handled.accept(entry.key());
         coordinator.call(
-                PlainRequests.commit(Ledger.LAGGING_GROUP, INPUT, entry.offset() + 1),
+                PlainRequests.commit(Ledger.LAGGING_GROUP, input, entry.offset() + 1),
                 PlainRequests.COMMIT_VERSION,
                 OffsetCommitResponse.class,
                 response -> response.topics().get(0).partitions().get(0).errorCode(),

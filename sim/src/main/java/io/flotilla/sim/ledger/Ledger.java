@@ -1,11 +1,13 @@
 package io.flotilla.sim.ledger;
 
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.Directory;
+import io.flotilla.sim.workloads.GroupStart;
 import io.flotilla.sim.workloads.PartitionReader;
 import io.flotilla.sim.workloads.PartitionReader.Reads;
 import io.flotilla.sim.workloads.ProducerWorkload;
@@ -33,25 +35,29 @@ import java.util.stream.Stream;
 /**
  * Transactional producers write debits and credits to the same partitions, a group turns each into a larger result, and a queue works the
  * results off, with some jobs in backoff. Another group lags far behind the entries. Idempotent producers write notes beside them.
+ * The entries gain a partition at some moment, and consumers without a position start at the end, as by default.
  *
- * <p>A simulation creates the {@link #topics}, sends the {@link #QUEUE_SETTINGS}, starts and stops clients around its recovery, and ends with
+ * <p>A simulation creates the {@link #topics}, sends the {@link #QUEUE_SETTINGS}, gives the groups their first positions, starts and stops clients around its recovery, and ends with
  * {@link #check}. Call it only between events: {@code check} lets time pass.
  */
 public final class Ledger {
-    public static final List<Partition> ENTRIES = List.of(new Partition("entries", 0), new Partition("entries", 1));
+    public static final List<Partition> ENTRIES =
+            List.of(new Partition("entries", 0), new Partition("entries", 1), new Partition("entries", 2));
+
+    /** The entries before their {@link Growth}. */
+    public static final List<Partition> FIRST_ENTRIES = ENTRIES.subList(0, 2);
+
     public static final Partition RESULTS = new Partition("results", 0);
     public static final Partition NOTES = new Partition("notes", 0);
     public static final List<Partition> PARTITIONS =
             Stream.concat(ENTRIES.stream(), Stream.of(RESULTS, NOTES)).toList();
     public static final String GROUP = Copier.GROUP;
     public static final String LAGGING_GROUP = "reports";
-    public static final Partition LAGGING_INPUT = ENTRIES.get(0);
+
     public static final String QUEUE = "jobs";
     public static final IncrementalAlterConfigsRequest QUEUE_SETTINGS = ConfigRequests.group(
             QUEUE,
             Map.of(
-                    "share.auto.offset.reset",
-                    "earliest",
                     "share.isolation.level",
                     "read_committed",
                     "share.redelivery.backoff.ms",
@@ -88,7 +94,7 @@ public final class Ledger {
 
     /** Returns the topics to create. Their settings must keep all records. */
     public static List<CreateTopicsRequest.Topic> topics(int replicas) {
-        return Stream.of(ENTRIES.get(ENTRIES.size() - 1), RESULTS, NOTES)
+        return Stream.of(FIRST_ENTRIES.get(FIRST_ENTRIES.size() - 1), RESULTS, NOTES)
                 .map(last -> CreateTopicsRequest.Topic.builder()
                         .name(last.topic())
                         .numPartitions(last.number() + 1)
@@ -100,11 +106,13 @@ public final class Ledger {
     /** Starts the producers. They take over the transactional ids of earlier ones. */
     public Deployment startProducers(Target target) {
         Deployment producers = deploy(target);
+        Growth growth = new Growth(producers.newClient("administrator"), target.brokers());
+        producers.run(growth);
         for (int i = 1; i <= TELLERS; i++) {
             producers.run(new TransactionalApplication(
                     "teller" + i,
                     context(producers, target),
-                    (client, directory) -> new Transfers(client, world.newRandom())));
+                    (client, directory) -> new Transfers(client, world.newRandom(), growth)));
         }
         producers.run(new ProducerWorkload(
                 producers.newClient("clerk"),
@@ -124,11 +132,23 @@ public final class Ledger {
             consumers.run(new TransactionalApplication(
                     "processor" + input.number(),
                     context(consumers, target),
-                    (client, directory) ->
-                            new Copier(client, history, directory, oracle(target), input, RESULTS, RESULTS_PER_INPUT)));
+                    (client, directory) -> new Copier(
+                            client,
+                            history,
+                            directory,
+                            oracle(target),
+                            input,
+                            RESULTS,
+                            RESULTS_PER_INPUT,
+                            GroupStart.Reset.LATEST)));
+            consumers.run(new LaggingGroup(
+                    consumers.newClient("reporter" + input.number()),
+                    history,
+                    target.brokers(),
+                    input,
+                    oracle(target),
+                    consumed.reported::add));
         }
-        consumers.run(new LaggingGroup(
-                consumers.newClient("reporter"), history, target.brokers(), oracle(target), consumed.reported::add));
         SimClient worker = consumers.newClient("worker");
         workers.add(worker);
         new QueueWorker(worker, target.brokers(), consumed).start();
@@ -153,6 +173,13 @@ public final class Ledger {
     /** Whether the queue has delivered a job, which also means that the group has committed. */
     public boolean hasWorkedOffAJob() {
         return !consumed.worked.isEmpty();
+    }
+
+    /** Returns the partitions that a cluster has. */
+    public static List<Partition> partitionsIn(MetadataImage image) {
+        return PARTITIONS.stream()
+                .filter(partition -> image.topic(partition.topic()).hasPartition(partition.number()))
+                .toList();
     }
 
     /** Returns the present moment, for a {@link Loss}. */
@@ -193,11 +220,8 @@ public final class Ledger {
         List<Workload> running = deployments.stream()
                 .flatMap(deployment -> deployment.workloads().stream())
                 .toList();
-        running.forEach(Workload::conclude);
-        awaitNone(() -> running.stream()
-                .map(Workload::unfinished)
-                .filter(Objects::nonNull)
-                .toList());
+        conclude(running.stream().filter(Growth.class::isInstance).toList());
+        conclude(running);
         // The last writes went to every partition, so no audit passes before the readers have reached the ends.
         Map<String, Partition> read = read(target, Reads.COMMITTED_ANYWHERE);
         awaitNone(() -> {
@@ -208,6 +232,14 @@ public final class Ledger {
             return violations;
         });
         stop();
+    }
+
+    private void conclude(List<Workload> workloads) {
+        workloads.forEach(Workload::conclude);
+        awaitNone(() -> workloads.stream()
+                .map(Workload::unfinished)
+                .filter(Objects::nonNull)
+                .toList());
     }
 
     /** Lets time pass until no problem is left, or throws a {@link SimulationFailure} with the first ones. */

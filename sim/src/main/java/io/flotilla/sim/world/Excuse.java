@@ -21,6 +21,7 @@ public enum Excuse {
     SUPERSEDED_METADATA(12, "A broker stops to replace metadata that a recovery gave up."),
     RECOVERY_LOSS(33, "A restore, failover or forced recovery gives up the newest records and offsets."),
     SPLIT_TRANSACTION(1, "Copies of different moments, or producers that outlive a restore, leave half a transaction."),
+    LOST_OUTPUT(5, "A forced recovery, or copies of different moments, lose results whose input's offset survives."),
     CLOSE_SNAPSHOTS(3, "After snapshots too close to tell apart, a record that only one of them has is lost."),
     OUTLIVED_PRODUCER(1, "Brokers refuse a producer that kept running through a restore."),
     FORGOTTEN_BATCH(1, "A late retry is out of order, because compaction or a snapshot removed its batch."),

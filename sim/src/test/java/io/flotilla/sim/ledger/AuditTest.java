@@ -39,29 +39,37 @@ class AuditTest {
     void noLossExcusesASkippedInputOrADroppedJob() {
         read.remove("p<debit");
         consumed.worked.remove("p<credit");
-        assertThat(violations(new Loss(0, 3, true)))
+        assertThat(violations(new Loss(0, 3, true, false)))
                 .containsExactly("input debit lacks its result", "the queue has dropped job p<credit");
+    }
+
+    @Test
+    void aLossOfOutputExcusesOnlyInputThatWasProcessed() {
+        read.remove("p<debit");
+        read.remove("p<credit");
+        history.add(new Event.Enlisted("p", Ledger.RESULTS, "p<debit"));
+        assertThat(violations(new Loss(0, 9, true, true))).containsExactly("input credit lacks its result");
     }
 
     @Test
     void noLossExcusesASkippedBacklog() {
         consumed.reported.remove("debit");
-        assertThat(violations(new Loss(0, 3, true))).containsExactly("the lagging group has skipped debit");
+        assertThat(violations(new Loss(0, 3, true, false))).containsExactly("the lagging group has skipped debit");
     }
 
     @Test
     void onlyALossExcusesARepeatOfAFinishedJob() {
         consumed.repeated.add("p<debit");
-        assertThat(violations(new Loss(0, 3, false))).isEmpty();
+        assertThat(violations(new Loss(0, 3))).isEmpty();
         assertThat(violations(Loss.NONE)).containsExactly("the queue has repeated the finished job p<debit");
     }
 
     @Test
     void halfATransactionNeedsALossThatSplitsIt() {
         read.remove("credit");
-        assertThat(violations(new Loss(0, 3, true))).isEmpty();
-        assertThat(violations(new Loss(0, 3, false))).containsExactly("entries-0 shows half of t");
-        assertThat(violations(new Loss(3, 4, true))).containsExactly("entries-0 shows half of t");
+        assertThat(violations(new Loss(0, 3, true, false))).isEmpty();
+        assertThat(violations(new Loss(0, 3))).containsExactly("entries-0 shows half of t");
+        assertThat(violations(new Loss(3, 4, true, false))).containsExactly("entries-0 shows half of t");
     }
 
     @Test
@@ -69,7 +77,7 @@ class AuditTest {
         history.add(new Event.SendInvoked("clerk", Ledger.NOTES, "note"));
         history.add(new Event.SendKept("clerk", Ledger.NOTES, "note"));
         read.clear();
-        assertThat(violations(new Loss(0, 3, false))).containsExactly("notes-0 lacks note, which was acknowledged");
+        assertThat(violations(new Loss(0, 3))).containsExactly("notes-0 lacks note, which was acknowledged");
     }
 
     private List<String> violations(Loss loss) {

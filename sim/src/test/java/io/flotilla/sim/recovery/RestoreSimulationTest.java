@@ -73,17 +73,6 @@ class RestoreSimulationTest {
         assertThat(result.merges()).isPositive();
     }
 
-    @Tag("ci")
-    @Test
-    void aSeekThatAlsoMovesForwardSkipsTheBacklogOfTheLaggingGroup() {
-        RestorePlan plan = new RestorePlan(3, Copies.CLOSE_SNAPSHOTS, Store.NOTHING, false, Undo.NEVER);
-
-        assertThat(RestoreSimulation.run(Seeds.options(1), Variant.RIGHT, plan, false)
-                        .failure())
-                .hasMessageContaining("the lagging group has skipped");
-        assertThat(failure(1, plan)).isEmpty();
-    }
-
     /** Prints each result at once, so that a long run shows its progress. */
     private static Optional<String> failure(long seed, RestorePlan plan) {
         SimOptions options = Seeds.options(seed);

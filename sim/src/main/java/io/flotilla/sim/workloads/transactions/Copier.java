@@ -4,17 +4,13 @@ import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.sim.oracles.ClientOracle;
-import io.flotilla.sim.workloads.CoordinatorCalls;
 import io.flotilla.sim.workloads.Directory;
+import io.flotilla.sim.workloads.GroupStart;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.PartitionReader;
-import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.workloads.transactions.TransactionalBatches.Write;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
 import io.flotilla.sim.world.SimClient;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.OffsetFetchRequest;
-import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,13 +28,12 @@ public final class Copier implements TransactionJob {
     public static final String GROUP = "copier";
     private static final int MAX_RECORDS = 20;
 
-    private final SimClient client;
     private final History history;
     private final ClientOracle oracle;
     private final Partition input;
     private final Partition output;
     private final int fanOut;
-    private final CoordinatorCalls group;
+    private final GroupStart start;
     private final PartitionReader reader;
 
     /** Read, and in no transaction yet. */
@@ -52,14 +47,15 @@ public final class Copier implements TransactionJob {
             ClientOracle oracle,
             Partition input,
             Partition output,
-            int fanOut) {
-        this.client = client;
+            int fanOut,
+            GroupStart.Reset reset) {
+
         this.history = history;
         this.oracle = oracle;
         this.input = input;
         this.output = output;
         this.fanOut = fanOut;
-        this.group = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, GROUP);
+        this.start = new GroupStart(client, directory, GROUP, input, reset);
         this.reader = new PartitionReader(
                 client, history, directory, input, oracle, PartitionReader.Reads.COMMITTED_ANYWHERE);
         reader.deliverTo(buffered::addAll);
@@ -74,20 +70,10 @@ public final class Copier implements TransactionJob {
     public void recover(Runnable ready) {
         reader.stop();
         buffered.clear();
-        OffsetFetchRequest request = PlainRequests.fetchOffset(GROUP, input);
-        group.call(
-                request,
-                PlainRequests.OFFSET_FETCH_VERSION,
-                OffsetFetchResponse.class,
-                PlainRequests::errorOf,
-                answer -> {
-                    if (answer.error() == ErrorCode.NONE) {
-                        reader.start(Math.max(0, PlainRequests.committedOffset(answer.response())));
-                        ready.run();
-                    } else {
-                        client.world().fail(client.name() + ": OffsetFetch fails with " + answer.error(), null);
-                    }
-                });
+        start.find(offset -> {
+            reader.start(offset);
+            ready.run();
+        });
     }
 
     @Override
@@ -129,7 +115,7 @@ public final class Copier implements TransactionJob {
         return reader.isRunning() && reader.position() >= oracle.highWatermark(input)
                 ? null
                 : "has read " + input + " up to " + reader.position() + ": " + reader.trouble() + "; "
-                        + group.trouble();
+                        + start.trouble();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.flotilla.sim.workloads.transactions;
 
 import io.flotilla.check.Partition;
+import io.flotilla.sim.workloads.GroupStart;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.Workload;
 import io.flotilla.sim.world.SimClient;
@@ -58,7 +59,15 @@ public final class TransactionWorkload implements Workload {
         applications.add(new TransactionalApplication(
                 "copier",
                 context,
-                (own, directory) -> new Copier(own, context.history(), directory, context.oracle(), input, output, 1)));
+                (own, directory) -> new Copier(
+                        own,
+                        context.history(),
+                        directory,
+                        context.oracle(),
+                        input,
+                        output,
+                        1,
+                        GroupStart.Reset.EARLIEST)));
     }
 
     @Override
