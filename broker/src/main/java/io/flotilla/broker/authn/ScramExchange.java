@@ -58,9 +58,13 @@ final class ScramExchange implements SaslExchange {
         }
         ClusterScramCredentialRecord credential = known.credentialOrDecoy(message.user(), mechanism);
         first = message;
-        challenge = "r=" + message.nonce() + serverNonce + ",s=" + base64(credential.salt()) + ",i="
-                + credential.iterations();
+        challenge = challengeText(message, credential);
         return new SaslStep.Challenge(UTF_8.encode(challenge));
+    }
+
+    private String challengeText(ScramFirst message, ClusterScramCredentialRecord credential) {
+        return "r=" + message.nonce() + serverNonce + ",s=" + base64(credential.salt()) + ",i="
+                + credential.iterations();
     }
 
     private SaslStep verify(ScramFirst opening, ScramFinal message, ScramUsers known) {
@@ -73,8 +77,12 @@ final class ScramExchange implements SaslExchange {
         if (!message.header().equals(opening.header())) {
             return SaslStep.Failure.of(user, "the channel binding differs from the first message");
         }
-        // Looked up again, so that a credential that was deleted since the challenge no longer counts.
+        // Looked up again, so that a credential that was replaced or deleted since the challenge no longer counts.
         ClusterScramCredentialRecord credential = known.credentialOrDecoy(user, mechanism);
+        if (!challenge.equals(challengeText(opening, credential))) {
+            // Even the right password gives a wrong proof with the old salt, and clients do not retry a refusal.
+            return new SaslStep.Unavailable("the user's credential changed during the login");
+        }
         byte[] signed = (opening.bare() + "," + challenge + "," + message.withoutProof()).getBytes(UTF_8);
         byte[] proof = Base64.getDecoder().decode(message.proof());
         byte[] signature = mechanism.hmac(credential.storedKey(), signed);

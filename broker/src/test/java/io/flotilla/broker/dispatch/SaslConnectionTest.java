@@ -111,6 +111,33 @@ final class SaslConnectionTest extends DispatcherFixture {
                 .endsWith(",i=4096");
     }
 
+    @ParameterizedTest
+    @CsvSource({"pencil, 0", "another, 58", ", 58"})
+    void aLoginWhoseSaltChangesGetsNoVerdictUntilItsRetry(String storedPassword, short errorOfRetry) {
+        String proof = prove("alice", "pencil", "", "");
+        users = Optional.of(
+                storedPassword == null
+                        ? withoutSha256(ALICE)
+                        : withPassword(storedPassword, "new salt".getBytes(UTF_8)));
+        sasl.request(new SaslAuthenticateRequest(proof.getBytes(UTF_8)), 2, 2);
+        loop.advance(100);
+        assertThat(sasl.isClosed()).isTrue();
+        assertThat(sasl.responses()).isZero();
+
+        sasl = open();
+        assertThat(scram("alice", "pencil", "", "").errorCode()).isEqualTo(errorOfRetry);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pencil, 0", "another, 58"})
+    void aLoginWhoseSaltStaysIsCheckedAgainstTheNewestPassword(String storedPassword, short error) {
+        String proof = prove("alice", "pencil", "", "");
+        users = Optional.of(withPassword(
+                storedPassword, ALICE.credentialOrDecoy("alice", SCRAM_SHA_256).salt()));
+
+        assertThat(token(proof).errorCode()).isEqualTo(error);
+    }
+
     @Test
     void beforeTheUsersAreLoadedTheClientGetsNoVerdict() {
         users = Optional.empty();
@@ -245,6 +272,13 @@ final class SaslConnectionTest extends DispatcherFixture {
         return known.without(new ClusterScramRemovalRecord("alice", SCRAM_SHA_256.type()));
     }
 
+    private static ScramUsers withPassword(String password, byte[] salt) {
+        byte[] salted = SCRAM_SHA_256.saltedPassword(password, salt, 4096);
+        byte[] storedKey = SCRAM_SHA_256.hash(SCRAM_SHA_256.clientKey(salted));
+        return ALICE.with(new ClusterScramCredentialRecord(
+                "alice", SCRAM_SHA_256.type(), 4096, salt, storedKey, SCRAM_SHA_256.serverKey(salted)));
+    }
+
     private void change(Optional<ScramUsers> next, long thenWaitMs) {
         users = next;
         authenticators.usersChanged();
@@ -267,6 +301,11 @@ final class SaslConnectionTest extends DispatcherFixture {
 
     /** Logs in with a proof that is right for the password, and for a nonce with text around it. */
     private SaslAuthenticateResponse scram(String user, String password, String before, String after) {
+        return token(prove(user, password, before, after));
+    }
+
+    /** Starts a login, and returns the client's last message. */
+    private String prove(String user, String password, String before, String after) {
         handshake("SCRAM-SHA-256", 1);
         String first = "n=" + user + ",r=mine";
         String challenge = new String(token("n,," + first).authBytes(), UTF_8);
@@ -276,7 +315,7 @@ final class SaslConnectionTest extends DispatcherFixture {
                 SCRAM_SHA_256.saltedPassword(password, Base64.getDecoder().decode(parts[1].substring(2)), 4096));
         byte[] signature =
                 SCRAM_SHA_256.hmac(SCRAM_SHA_256.hash(key), (first + "," + challenge + "," + last).getBytes(UTF_8));
-        return token(last + ",p=" + Base64.getEncoder().encodeToString(ScramMechanism.xor(key, signature)));
+        return last + ",p=" + Base64.getEncoder().encodeToString(ScramMechanism.xor(key, signature));
     }
 
     private TestConnection open() {
