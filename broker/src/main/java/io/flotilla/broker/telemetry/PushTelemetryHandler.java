@@ -31,7 +31,15 @@ public final class PushTelemetryHandler implements Handler<PushTelemetryRequest,
         if (RESERVED_IDS.contains(request.clientInstanceId())) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "The client instance id is a reserved one");
         }
-        return telemetry.push(context, request).thenApply(stored -> PushTelemetryResponse.builder()
+        PushTelemetryRequest push = request.metrics() == null
+                ? new PushTelemetryRequest(
+                        request.clientInstanceId(),
+                        request.subscriptionId(),
+                        request.terminating(),
+                        request.compressionType(),
+                        new byte[0])
+                : request;
+        return telemetry.push(context, push).thenApply(stored -> PushTelemetryResponse.builder()
                 .build());
     }
 }

@@ -13,7 +13,11 @@ import static io.flotilla.wire.frame.ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.telemetry.TelemetryFixture.Client;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.GetTelemetrySubscriptionsResponse;
+import io.flotilla.wire.message.PushTelemetryRequest;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Collections;
@@ -25,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 class TelemetryRequestsTest {
     private static final byte[] ONE = payload(gauge("a", 1));
@@ -85,6 +91,20 @@ class TelemetryRequestsTest {
 
         assertThat(other.new Client("alice", "app").send(here.request(ONE))).isEqualTo(NONE);
         assertThat(other.series()).containsExactly("a 1.0");
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    void aClientWithoutTheRequestedMetricsPushesNothing(byte[] nothing) {
+        Client client = broker.subscriber("alice");
+        ByteBuf body = Unpooled.buffer();
+        client.request(nothing).build().write(body, (short) 0);
+        var read = (PushTelemetryRequest) ApiKey.PUSH_TELEMETRY.readRequest(body, (short) 0);
+
+        assertThat(client.send(client.request(read.metrics()))).isEqualTo(NONE);
+        assertThat(broker.series()).isEmpty();
+        assertThat(client.push(ONE)).isEqualTo(NONE);
+        assertThat(broker.series()).containsExactly("a 1.0");
     }
 
     @Test

@@ -40,7 +40,13 @@ class DefinitionsAgainstKafkaTest {
         if (ours.kind() != Definition.Kind.DATA) {
             assertThat(ours.apiKey()).isEqualTo(kafka.json.get("apiKey").intValue());
         }
-        assertThat(lines(ours.root(), ours.versions(), "")).isEqualTo(kafka.lines());
+        // librdkafka 2.6 pushes null metrics, which Kafka's definition forbids.
+        List<String> expected = kafka.lines().stream()
+                .map(line -> ours.name().equals("PushTelemetryRequest")
+                        ? line.replaceFirst("^metrics bytes (\\S+)", "$0 nullable $1")
+                        : line)
+                .toList();
+        assertThat(lines(ours.root(), ours.versions(), "")).isEqualTo(expected);
     }
 
     @Test
