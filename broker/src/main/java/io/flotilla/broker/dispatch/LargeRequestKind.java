@@ -17,6 +17,9 @@ enum LargeRequestKind {
     /** Waits for a rebalance. */
     JOIN(1),
 
+    PRODUCE(4),
+
+    /** The other writes to partitions, most of them through a coordinator. */
     PARTITION_WRITE(4),
 
     /** The metadata leader answers these. */
@@ -38,8 +41,8 @@ enum LargeRequestKind {
         return switch (route.api()) {
             case FETCH, SHARE_FETCH -> FETCH;
             case JOIN_GROUP -> JOIN;
-            case PRODUCE,
-                    WRITE_TXN_MARKERS,
+            case PRODUCE -> PRODUCE;
+            case WRITE_TXN_MARKERS,
                     OFFSET_COMMIT,
                     TXN_OFFSET_COMMIT,
                     ALTER_SHARE_GROUP_OFFSETS,
@@ -57,6 +60,11 @@ enum LargeRequestKind {
 
     /** Whether a partition's loop must process all elements in one step. */
     boolean isWrite() {
-        return this == JOIN || this == PARTITION_WRITE || this == METADATA;
+        return this == JOIN || this == METADATA || waitsForPartitions();
+    }
+
+    /** Whether one stalled partition can hold up a request, while other requests of its kind could finish. */
+    boolean waitsForPartitions() {
+        return this == PRODUCE || this == PARTITION_WRITE;
     }
 }

@@ -107,7 +107,9 @@ final class LargeRequests {
         this.starts = new LongTasks().on(loop);
         this.clock = clock;
         for (LargeRequestKind kind : LargeRequestKind.values()) {
-            turns.put(kind, new Turns(kind.maxRunning(), starts));
+            // Otherwise a few writes to a stalled partition would keep all turns.
+            BooleanSupplier mayExceed = () -> kind.waitsForPartitions() && heap.hasRoomBeyondTurns();
+            turns.put(kind, new Turns(kind.maxRunning(), mayExceed, starts));
         }
     }
 

@@ -106,6 +106,11 @@ final class RequestHeap {
         return answer.whenComplete((reply, failure) -> largeBytes.addAndGet(-request.bytes()));
     }
 
+    /** Whether a further large request may run beyond its kind's turns. Leaves enough heap for the turns of other kinds. */
+    boolean hasRoomBeyondTurns() {
+        return largeBytes.get() < maxBytes && freeBytes() >= budgetBytes / 2;
+    }
+
     private static @Nullable Decoded readWithin(
             long freeBytes, Route route, ByteBuf body, short version, ElementLimit limit) {
         LargeRequestKind kind = LargeRequestKind.of(route);
@@ -224,7 +229,7 @@ final class RequestHeap {
 
         /** Whether the connection must wait for its responses, because pipelined produces would multiply its free bytes. */
         boolean mustWait() {
-            return heldBytes > FREE_BYTES && isFull(LargeRequestKind.PARTITION_WRITE);
+            return heldBytes > FREE_BYTES && isFull(LargeRequestKind.PRODUCE);
         }
 
         private void add(LargeRequestKind kind, long bytes) {

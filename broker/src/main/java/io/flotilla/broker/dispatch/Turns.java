@@ -4,43 +4,53 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Limits how many asynchronous tasks run at once, and starts the others in order. Belongs to the thread of its executor. */
 @NullMarked
 final class Turns {
+    private final int maxRunning;
+    private final BooleanSupplier mayExceed;
     private final Executor executor;
-
-    /** Empty unless {@link #free} is zero. */
     private final Queue<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
 
-    private int free;
+    private int running;
 
-    Turns(int maxRunning, Executor executor) {
-        this.free = maxRunning;
+    /** @param mayExceed whether one more task may start beyond {@code maxRunning}; asked whenever a task arrives, starts or ends */
+    Turns(int maxRunning, BooleanSupplier mayExceed, Executor executor) {
+        this.maxRunning = maxRunning;
+        this.mayExceed = mayExceed;
         this.executor = executor;
     }
 
     /** Starts the task now or later. It keeps its turn until it throws or its future completes, on any thread. */
     <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> task) {
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        if (free > 0) {
-            free--;
-            turn.complete(true);
-        } else {
-            waiting.add(turn);
-        }
+        waiting.add(turn);
+        startNext();
         return turn.thenCompose(granted -> task.get())
                 .whenComplete((result, failure) -> executor.execute(this::passOn));
     }
 
     private void passOn() {
-        CompletableFuture<Boolean> next = waiting.poll();
-        if (next == null) {
-            free++;
-        } else {
-            next.complete(true);
+        running--;
+        startNext();
+    }
+
+    /** Starts one task per step, so that the executor's other work goes on. */
+    private void startNext() {
+        if (mayStart()) {
+            running++;
+            waiting.remove().complete(true);
+            if (mayStart()) {
+                executor.execute(this::startNext);
+            }
         }
+    }
+
+    private boolean mayStart() {
+        return !waiting.isEmpty() && (running < maxRunning || mayExceed.getAsBoolean());
     }
 }

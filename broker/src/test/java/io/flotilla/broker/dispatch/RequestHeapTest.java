@@ -10,6 +10,7 @@ import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeGroupsResponse;
 import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ProduceResponse;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,12 +82,42 @@ final class RequestHeapTest extends DispatcherFixture {
     void writesBeyondTheBudgetTakeTurnsWhetherElementsOrTextFillIt() {
         var topic = ProduceRequest.Topic.builder().name(LONG_NAME).build();
         var text = ProduceRequest.builder().topicData(nCopies(30, topic)).build();
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < 30; i++) {
             connect().request(i % 2 == 0 ? text : produceOf(ELEMENTS), PRODUCE, 1);
         }
         runBothLoops();
 
-        assertThat(produces.asked).hasSize(4 + LargeRequestKind.PARTITION_WRITE.maxRunning());
+        assertThat(produces.asked)
+                .as("four in the budget, and 32 MiB beyond it")
+                .hasSize(4 + 16);
+
+        produces.answer(4, ProduceResponse.builder().build());
+        runBothLoops();
+        assertThat(produces.asked).hasSize(4 + 17);
+    }
+
+    @Test
+    void stalledProducesDelayNoOtherWideProduce() {
+        for (int i = 0; i < 400; i++) {
+            connect().request(produceOf(150), PRODUCE, 1);
+        }
+        client.request(produceOf(ELEMENTS), PRODUCE, 1);
+        runBothLoops();
+        produces.answer(400, ProduceResponse.builder().build());
+        runBothLoops();
+
+        assertThat(client.responses()).isOne();
+    }
+
+    @Test
+    void writesKeepToTheirTurnsOnAFullHeap() {
+        fillThePools();
+        for (int i = 0; i < 20; i++) {
+            connect().request(produceOf(i < 4 ? ELEMENTS : 1_000), PRODUCE, 1);
+        }
+        runBothLoops();
+
+        assertThat(produces.asked).as("leaves 4 of the 14 MiB").hasSize(4 + 6);
     }
 
     @Test
