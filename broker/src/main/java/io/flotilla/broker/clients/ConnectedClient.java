@@ -52,6 +52,11 @@ public final class ConnectedClient {
     }
 
     /** Sets what counts the connection's produces and fetches from now on. */
+    /** Empty if the client did not say. */
+    public String software() {
+        return software;
+    }
+
     public void setUsage(ConnectionUsage current) {
         usage = current;
     }

@@ -261,6 +261,7 @@ final class KafkaConnection implements ConnectionHandler {
                         .forClients(exchange.route().api()),
                 header.requestApiVersion(),
                 header.clientId(),
+                client.software(),
                 clientAddress,
                 id,
                 (int) TimeUnit.NANOSECONDS.toMillis(waitedNanos),

@@ -17,6 +17,7 @@ import io.flotilla.wire.frame.ToolClientIds;
  * @param loop the event loop on which the handler is called: the connection's, unless the request is large. Each API's tasks are a kind
  * @param apiVersion version of the request, and of the response
  * @param clientId as the client calls itself; may be null
+ * @param clientSoftware the name that the client gave in ApiVersions; empty if it gave none, or the request was forwarded
  * @param clientAddress the client's address without port, e.g. {@code 127.0.0.1}
  * @param connectionId unique among this broker's connections since it started
  * @param waitedMs how long the request has waited for its turn
@@ -33,6 +34,7 @@ public record RequestContext(
         ClientLoop loop,
         short apiVersion,
         String clientId,
+        String clientSoftware,
         String clientAddress,
         long connectionId,
         int waitedMs,
@@ -57,6 +59,7 @@ public record RequestContext(
                 loop.forClients(RequestContext.class),
                 apiVersion,
                 clientId,
+                "",
                 clientAddress,
                 connectionId,
                 waitedMs,
@@ -79,6 +82,7 @@ public record RequestContext(
                 loop,
                 apiVersion,
                 clientId,
+                clientSoftware,
                 clientAddress,
                 connectionId,
                 waitedMs,
@@ -106,6 +110,11 @@ public record RequestContext(
         return clientId != null && (clientId.startsWith("flotilla") || clientId.startsWith("adminclient"));
     }
 
+    /** Whether the client says that it is Kafka's own library. Any client may claim it. */
+    public boolean isFromJavaClient() {
+        return clientSoftware.equals("apache-kafka-java");
+    }
+
     /** The sender, as ACLs match it. */
     public Requester requester() {
         return new Requester(principal, groups, host());
@@ -121,6 +130,7 @@ public record RequestContext(
                 loop,
                 apiVersion,
                 clientId,
+                clientSoftware,
                 clientAddress,
                 connectionId,
                 waitedMs,

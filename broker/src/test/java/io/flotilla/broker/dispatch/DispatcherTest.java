@@ -33,6 +33,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of a request, and of its answer. */
 class DispatcherTest extends DispatcherFixture {
+    @ParameterizedTest
+    @CsvSource({"apache-kafka-java, true", "confluent-kafka-python, false"})
+    void handlersLearnWhetherTheClientIsJavas(String software, boolean isJava) {
+        client.request(
+                ApiVersionsRequest.builder()
+                        .clientSoftwareName(software)
+                        .clientSoftwareVersion("1")
+                        .build(),
+                3,
+                1);
+        client.request(heartbeat("g"), VERSION, 2);
+        loop.run();
+
+        assertThat(heartbeats.asked(0).context().isFromJavaClient()).isEqualTo(isJava);
+        heartbeats.answer(0, answer(ErrorCode.NONE));
+        loop.run();
+    }
+
     @Test
     void theHandlerLearnsWhoAsks() {
         client.request(heartbeat("g"), VERSION, 1);

@@ -140,7 +140,11 @@ class CopiedOffsetsTest {
                 .topicPartitions(List.of())
                 .build();
         var caller = new Caller(
-                "client", "/127.0.0.1", topic -> true, new RegexWorkers(Runnable::run).client("User:a", "127.0.0.1"));
+                "client",
+                "/127.0.0.1",
+                true,
+                topic -> true,
+                new RegexWorkers(Runnable::run).client("User:a", "127.0.0.1"));
         bed.ask(machine -> machine.type(ConsumerGroups.class).heartbeat(join, "a", caller));
         rewind(20, 0);
 

@@ -178,7 +178,7 @@ class DeploymentRatchetTest {
                 if (epoch == 0) {
                     subscribe(request.rebalanceTimeoutMs(60_000));
                 }
-                Caller caller = new Caller("client", "/host", topic -> true, regexes.client("User:a", "host"));
+                Caller caller = new Caller("client", "/host", true, topic -> true, regexes.client("User:a", "host"));
                 var response =
                         ask(machine -> machine.type(ConsumerGroups.class).heartbeat(request.build(), id, caller));
                 epoch = response.memberEpoch();
@@ -207,7 +207,8 @@ class DeploymentRatchetTest {
 
             private void shareHeartbeat() {
                 var request = new ShareGroupHeartbeatRequest(GROUP, id, epoch, null, epoch == 0 ? TOPICS : null);
-                var response = ask(machine -> machine.type(ShareGroups.class).heartbeat(request, "client", "/host"));
+                var response =
+                        ask(machine -> machine.type(ShareGroups.class).heartbeat(request, "client", "/host", true));
                 epoch = response.memberEpoch();
                 if (response.assignment() != null) {
                     held = response.assignment().topicPartitions().stream()

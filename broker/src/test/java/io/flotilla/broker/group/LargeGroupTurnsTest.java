@@ -57,8 +57,8 @@ class LargeGroupTurnsTest {
                     context -> new ConsumerGroups(context, ConsumerSettings.of(CONFIG)),
                     context -> new ShareGroups(context, shareRules, id -> Futures.done()))));
     private final TestLoop loop = bed.loop;
-    private final Caller caller =
-            new Caller("client", "/host", topic -> true, new RegexWorkers(Runnable::run).client("User:a", "host"));
+    private final Caller caller = new Caller(
+            "client", "/host", true, topic -> true, new RegexWorkers(Runnable::run).client("User:a", "host"));
 
     /** The members whose joins have run, in order. */
     private final List<Integer> joined = new ArrayList<>();
@@ -74,7 +74,11 @@ class LargeGroupTurnsTest {
     private Outcome<?> heartbeat(GroupMachine machine, Type type, String group, String member, int epoch) {
         if (type == Type.SHARE) {
             return machine.type(ShareGroups.class)
-                    .heartbeat(new ShareGroupHeartbeatRequest(group, member, epoch, null, TOPICS), "client", "/host");
+                    .heartbeat(
+                            new ShareGroupHeartbeatRequest(group, member, epoch, null, TOPICS),
+                            "client",
+                            "/host",
+                            true);
         }
         ConsumerGroupHeartbeatRequest request = ConsumerGroupHeartbeatRequest.builder()
                 .groupId(group)

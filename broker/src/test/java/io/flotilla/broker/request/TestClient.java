@@ -195,6 +195,7 @@ public final class TestClient {
                 loop.forClients(handler.api()),
                 version,
                 "test",
+                "",
                 "127.0.0.1",
                 connection,
                 0,

@@ -66,6 +66,7 @@ public final class ConsumerGroupHeartbeatHandler
         Caller caller = new Caller(
                 Objects.requireNonNullElse(context.clientId(), ""),
                 "/" + context.clientAddress(),
+                context.isFromJavaClient(),
                 topic -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic),
                 regexes.client(context.principal().toString(), context.clientAddress()));
         String regex = Objects.requireNonNullElse(request.subscribedTopicRegex(), "");

@@ -45,7 +45,8 @@ public final class ShareGroupHeartbeatHandler
         return groups.submit(
                         context.principal(),
                         request.groupId(),
-                        share -> share.heartbeat(request, clientId, "/" + context.clientAddress()))
+                        share -> share.heartbeat(
+                                request, clientId, "/" + context.clientAddress(), context.isFromJavaClient()))
                 .exceptionally(ShareGroupCalls.refusal((error, message) -> error(context, request, error, message)));
     }
 }

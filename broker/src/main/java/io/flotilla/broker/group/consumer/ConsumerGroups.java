@@ -85,16 +85,17 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
                 : TopicPartitions.flatten(request.topicPartitions(), OwnedTopic::topicId, OwnedTopic::partitions);
         Standing<PartitionId> standing =
                 heartbeat(change, new Heartbeat<>(memberId, request.memberEpoch(), owned), member);
-        response.memberEpoch(standing.progress().epoch()).heartbeatIntervalMs(standing.heartbeatIntervalMs());
         if (!member.regex().equals(known.regex())) {
             expressions.dropUnused(change);
         }
         if (!member.regex().isEmpty()) {
             expressions.refresh(change, member.regex(), caller);
             if (!change.group().state().matches().containsKey(member.regex())) {
-                response.heartbeatIntervalMs(Math.min(standing.heartbeatIntervalMs(), WAITING_INTERVAL_MS));
+                standing = standing.waiting();
             }
         }
+        response.memberEpoch(standing.progress().epoch())
+                .heartbeatIntervalMs(standing.heartbeatIntervalMs(caller.mayHurry()));
         if (standing.assignmentChanged() || HeartbeatChecks.isFull(request)) {
             response.assignment(new ConsumerGroupHeartbeatResponse.Assignment(
                     TopicPartitions.byTopic(standing.progress().assigned().keySet(), AssignedTopic::new)));

@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
 public abstract class MemberGroups<G, M, T extends Comparable<T>> implements GroupType {
     private static final Logger LOG = LoggerFactory.getLogger(MemberGroups.class);
 
-    /** How soon a member asks again while it waits for a target or for others to give something up. */
-    protected static final int WAITING_INTERVAL_MS = 500;
-
     private final GroupContext context;
     private final GroupFormat<G, M, T> format;
     private final GroupRules<G, M, T> rules;
@@ -135,8 +132,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
                         .equals(before.progress(memberId).assigned().keySet());
         boolean waits = progress.phase() == Progress.Phase.UNRELEASED
                 || change.group().epoch() > change.group().targetEpoch();
-        int intervalMs = limits.heartbeatIntervalMs();
-        return new Standing<>(progress, changed, waits ? Math.min(intervalMs, WAITING_INTERVAL_MS) : intervalMs);
+        return new Standing<>(progress, changed, waits, limits.heartbeatIntervalMs());
     }
 
     /**

@@ -51,9 +51,13 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         this.deleteState = deleteState;
     }
 
-    /** Lets a member join, stay or leave. */
+    /**
+     * Lets a member join, stay or leave.
+     *
+     * @param mayHurry as for {@link Standing#heartbeatIntervalMs}
+     */
     public Outcome<ShareGroupHeartbeatResponse> heartbeat(
-            ShareGroupHeartbeatRequest request, String clientId, String clientHost) {
+            ShareGroupHeartbeatRequest request, String clientId, String clientHost, boolean mayHurry) {
         validate(request);
         requireUnlocked(request.groupId());
         String memberId = request.memberId();
@@ -80,7 +84,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
                     standing.progress().assigned().keySet(), ShareGroupHeartbeatResponse.Topic::new)));
         }
         return change.finish(response.memberEpoch(standing.progress().epoch())
-                .heartbeatIntervalMs(standing.heartbeatIntervalMs())
+                .heartbeatIntervalMs(standing.heartbeatIntervalMs(mayHurry))
                 .build());
     }
 

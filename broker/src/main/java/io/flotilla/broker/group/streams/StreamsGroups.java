@@ -221,7 +221,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
         var response = StreamsGroupHeartbeatResponse.builder()
                 .memberId(request.memberId())
                 .memberEpoch(standing.progress().epoch())
-                .heartbeatIntervalMs(standing.heartbeatIntervalMs())
+                .heartbeatIntervalMs(standing.heartbeatIntervalMs(/* mayHurry= */ true))
                 .taskOffsetIntervalMs(config.offsetIntervalMs())
                 .acceptableRecoveryLag(config.acceptableLag());
         Set<TaskCopy> assigned = standing.progress().assigned().keySet();

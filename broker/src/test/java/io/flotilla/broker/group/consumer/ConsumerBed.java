@@ -203,6 +203,7 @@ final class ConsumerBed {
         String regex;
         String assignor;
         Predicate<String> mayDescribe = name -> true;
+        boolean mayHurry = true;
         int epoch;
         Set<PartitionId> owned = Set.of();
 
@@ -230,7 +231,8 @@ final class ConsumerBed {
 
         /** Sends a heartbeat without acting on the response. */
         ConsumerGroupHeartbeatResponse send(ConsumerGroupHeartbeatRequest.Builder request) {
-            Caller caller = new Caller("client", "/127.0.0.1", mayDescribe, regexes.client("User:" + id, "127.0.0.1"));
+            Caller caller = new Caller(
+                    "client", "/127.0.0.1", mayHurry, mayDescribe, regexes.client("User:" + id, "127.0.0.1"));
             return submit(machine -> machine.type(ConsumerGroups.class).heartbeat(request.build(), id, caller))
                     .exceptionally(failure -> ConsumerGroupHeartbeatResponse.builder()
                             .errorCode(CoordinatorException.errorOf(failure).code())

@@ -50,6 +50,18 @@ class ConsumerGroupsTest {
         assertThat(bed.list()).containsExactly(new ListedGroup(GROUP, "consumer", "consumer", "Stable"));
     }
 
+    @Test
+    void aClientThatMayTimeOutAfterOneIntervalKeepsTheGroupsIntervalWhileItWaits() {
+        b.mayHurry = false;
+        a.beat();
+        b.beat();
+
+        assertThat(b.owned).isEmpty();
+        assertThat(b.send(b.minimal()).heartbeatIntervalMs()).isEqualTo(5_000);
+        assertThat(b.send(b.minimal().subscribedTopicRegex("new.*")).heartbeatIntervalMs())
+                .isEqualTo(5_000);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aMemberThatDoesNotGiveUpInTimeIsRemoved(boolean failsOver) {

@@ -158,7 +158,7 @@ class ConversionTest {
     void anUpgradeThatExceedsABatchIsRefusedWithItsCauseAndChangesNothing() {
         old.rejoin(false);
         bed.partition.maxBatchBytes = 400;
-        Caller caller = new Caller("client", "/127.0.0.1", topic -> true, null);
+        Caller caller = new Caller("client", "/127.0.0.1", true, topic -> true, null);
         assertThat(bed.submit(machine -> machine.type(ConsumerGroups.class)
                         .heartbeat(modern.full().build(), modern.id, caller)))
                 .failsWithin(Duration.ZERO)
@@ -187,7 +187,7 @@ class ConversionTest {
         bed.partition.maxBatchBytes = 64 << 20;
         old.absentTopics = 9_000;
         old.rejoin(false);
-        Caller caller = new Caller("client", "/127.0.0.1", topic -> true, null);
+        Caller caller = new Caller("client", "/127.0.0.1", true, topic -> true, null);
         assertThat(bed.submit(machine -> machine.type(ConsumerGroups.class)
                         .heartbeat(modern.full().build(), modern.id, caller)))
                 .failsWithin(Duration.ZERO)

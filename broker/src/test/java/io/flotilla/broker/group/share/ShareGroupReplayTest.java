@@ -99,7 +99,7 @@ class ShareGroupReplayTest {
 
     private CompletableFuture<?> heartbeat(String group, int epoch) {
         ShareGroupHeartbeatRequest request = new ShareGroupHeartbeatRequest(group, "m", epoch, null, TOPICS);
-        return submit(machine -> machine.type(ShareGroups.class).heartbeat(request, "client", "/host"));
+        return submit(machine -> machine.type(ShareGroups.class).heartbeat(request, "client", "/host", true));
     }
 
     /** Refusals are part of the history. */
@@ -113,7 +113,7 @@ class ShareGroupReplayTest {
         } else {
             ShareGroupHeartbeatRequest request =
                     new ShareGroupHeartbeatRequest(group, member, dice < 3 ? -1 : 0, null, topics);
-            submit(machine -> machine.type(ShareGroups.class).heartbeat(request, "client", "/host"));
+            submit(machine -> machine.type(ShareGroups.class).heartbeat(request, "client", "/host", true));
         }
     }
 
