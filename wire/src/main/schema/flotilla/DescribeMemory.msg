@@ -14,3 +14,11 @@ response
   handovers      []Handover tag 1 # what other brokers would load if it stopped
     broker       int32
     bytes        int64
+  stateTopics    []StateTopic tag 2 # one for each kind of coordinator. Brokers up to 0.8.0 leave it out
+    name         string
+    loadableBytes int64   # the heap that it has for further coordinators of this kind
+    coordinators []Coordinator # those that it leads
+      partition  int32
+      bytes      int64    # the heap that the state takes; a lower bound unless it is loaded
+      loaded     bool
+      waiting    bool     # for heap

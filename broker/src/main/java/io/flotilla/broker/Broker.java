@@ -148,14 +148,16 @@ public final class Broker {
         all.add(transactions);
         ShareStateComponent shareState = new ShareStateComponent(parts, groups);
         all.add(shareState);
-        all.add(new MemoryHealthComponent(parts, groups, transactions, shareState));
+        MemoryHealthComponent memory = new MemoryHealthComponent(parts, groups, transactions, shareState);
+        all.add(memory);
         all.add(new ConfigComponent(parts, controller.leader(), shareState.offsets()));
         ShareComponent share = new ShareComponent(parts, shareState.store());
         all.add(share);
         all.add(new ShareGroupComponent(parts, groups, shareState.offsets()));
         FitnessComponent fitness = new FitnessComponent(parts);
         all.add(fitness);
-        all.add(new BalanceComponent(parts, controller.leader(), fitness.candidates(), stopBegun::get));
+        all.add(new BalanceComponent(
+                parts, controller.leader(), fitness.candidates(), memory.placement(), stopBegun::get));
         all.add(new QuotaComponent(parts));
         ExpiredRecords expired = new ExpiredRecords(parts.metadata(), environment.clock());
         CommitReader commits = new CommitReader(groups.coordinators(), shareState.offsets(), parts.metadata(), loop);

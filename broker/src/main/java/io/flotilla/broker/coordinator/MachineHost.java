@@ -2,6 +2,7 @@ package io.flotilla.broker.coordinator;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.wire.record.TransactionMarker;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -120,6 +121,16 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
     /** Returns null unless this replica leads and its state does not fit the heap. */
     public HeapWait heapWait() {
         return heapGuard.waiting();
+    }
+
+    /** Returns nothing unless this replica leads. */
+    public Optional<HeapUse> heapUse() {
+        HeapWait wait = heapWait();
+        if (wait != null) {
+            return Optional.of(new HeapUse(wait.neededBytes(), /* loaded= */ false, /* waiting= */ true));
+        }
+        return Optional.ofNullable(tenure)
+                .map(current -> new HeapUse(heapBytes(), current.isActive(), /* waiting= */ false));
     }
 
     /** Makes an active machine watch the heap while its state is {@linkplain StateMemory#isOverdrawn overdrawn}. */

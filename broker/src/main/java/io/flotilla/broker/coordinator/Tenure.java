@@ -50,7 +50,7 @@ final class Tenure<S extends StateMachine> {
     /** This turn's records, not appended yet; null when there are none. */
     private Round open;
     /** Why commands are refused; null while active. */
-    private RuntimeException refusal;
+    private volatile RuntimeException refusal;
 
     /**
      * @param onRefusedAppend told after this tenure ended because the log refused a batch while it still led

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.coordinator.BatchTooLargeException;
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.HeapUse;
 import io.flotilla.broker.coordinator.HeapWait;
 import io.flotilla.broker.coordinator.LoadingException;
 import io.flotilla.broker.coordinator.MachineHost;
@@ -270,6 +271,18 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         Map<PartitionId, Long> all = new LinkedHashMap<>();
         slots.values().forEach(slot -> all.put(slot.partition(), slot.host().heapBytes()));
         all.values().removeIf(bytes -> bytes == 0);
+        return all;
+    }
+
+    /** Returns the name of the internal topic. */
+    public final String topicName() {
+        return topicName;
+    }
+
+    /** Returns what each coordinator that leads here needs, by the number of its partition. */
+    public final Map<Integer, HeapUse> heapUses() {
+        Map<Integer, HeapUse> all = new LinkedHashMap<>();
+        slots.forEach((number, slot) -> slot.host().heapUse().ifPresent(use -> all.put(number, use)));
         return all;
     }
 

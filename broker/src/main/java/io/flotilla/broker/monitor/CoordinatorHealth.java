@@ -5,8 +5,11 @@ import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.internaltopic.Coordinators;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.wire.message.DescribeMemoryResponse.Coordinator;
 import io.flotilla.wire.message.DescribeMemoryResponse.Handover;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
+import io.flotilla.wire.message.DescribeMemoryResponse.StateTopic;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,21 @@ public final class CoordinatorHealth {
                         .mapToLong(kind -> kind.memory().loadableBytes())
                         .min()
                         .orElse(0));
+    }
+
+    /** Returns, for each kind, what this broker's coordinators need and how much more it could load. */
+    public List<StateTopic> stateTopics() {
+        return kinds.stream().map(CoordinatorHealth::stateTopic).toList();
+    }
+
+    private static StateTopic stateTopic(Kind kind) {
+        List<Coordinator> led = new ArrayList<>();
+        kind.coordinators()
+                .heapUses()
+                .forEach((partition, use) ->
+                        led.add(new Coordinator(partition, use.bytes(), use.loaded(), use.waiting())));
+        return new StateTopic(
+                kind.coordinators().topicName(), Math.max(0, kind.memory().loadableBytes()), led);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.flotilla.broker.balance.BalanceQueries;
 import io.flotilla.broker.balance.BalanceSettings;
 import io.flotilla.broker.balance.Balancer;
 import io.flotilla.broker.balance.Candidates;
+import io.flotilla.broker.balance.CoordinatorPlacement;
 import io.flotilla.broker.balance.DirectoryRequests;
 import io.flotilla.broker.balance.Observer;
 import io.flotilla.broker.balance.TransferQueue;
@@ -44,7 +45,11 @@ public final class BalanceComponent implements Component {
     private final BalanceQueries queries;
 
     public BalanceComponent(
-            BrokerParts parts, MetadataLeader controller, Candidates candidates, BooleanSupplier stopping) {
+            BrokerParts parts,
+            MetadataLeader controller,
+            Candidates candidates,
+            CoordinatorPlacement coordinators,
+            BooleanSupplier stopping) {
         this.controller = controller;
         this.parts = parts;
         BrokerConfig config = parts.config();
@@ -54,7 +59,7 @@ public final class BalanceComponent implements Component {
         Observer observer = observer(parts);
         TransferQueue transfers = new TransferQueue(
                 loop,
-                candidates.restrict(transfer),
+                candidates.restrict(coordinators.restrict(transfer)),
                 config.get(BalanceProperties.LEADER_CONCURRENT_TRANSFERS),
                 parts.metrics()
                         .counter("flotilla_balancer_leader_transfers", "Leaderships that the balancer transferred"));

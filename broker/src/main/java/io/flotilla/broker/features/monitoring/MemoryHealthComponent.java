@@ -1,5 +1,6 @@
 package io.flotilla.broker.features.monitoring;
 
+import io.flotilla.broker.balance.CoordinatorPlacement;
 import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.controller.budget.MetadataBudget;
@@ -28,7 +29,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** Reports full memory pools in the health check, the metrics and the log. */
+/** Reports full memory pools in the health check, the metrics and the log, and moves coordinators that wait for heap. */
 @NullMarked
 public final class MemoryHealthComponent implements Component {
     private static final long CHECK_INTERVAL_MS = 5_000;
@@ -41,6 +42,7 @@ public final class MemoryHealthComponent implements Component {
     private final BrokerParts parts;
     private final MemoryHealth health;
     private final CoordinatorHealth coordinators;
+    private final CoordinatorPlacement placement;
     private final PeriodicTask check;
     private final MetadataBudget metadata;
 
@@ -59,15 +61,22 @@ public final class MemoryHealthComponent implements Component {
                         new Kind("share groups", shares.coordinators(), groups.heap(), GROUPS_REMEDY),
                         new Kind("transactional ids", transactions.coordinators(), transactions.heap(), IDS_REMEDY)));
         this.metadata = new MetadataBudget(parts.memory(), parts.config());
-        this.check = PeriodicTask.every(parts.metadataLoop(), CHECK_INTERVAL_MS, () -> {
+        this.placement =
+                new CoordinatorPlacement(() -> parts.metadata().image(), new CoordinatorBrokers(parts, coordinators));
+        this.check = PeriodicTask.everyAsync(parts.metadataLoop(), CHECK_INTERVAL_MS, () -> {
             health.logChanges();
             coordinators.watchHeap();
+            return placement.relieve();
         });
         parts.metrics()
                 .gauge(
                         "flotilla_coordinator_takeover_shortfall_bytes",
                         "Heap that this broker lacks to take over the groups and transactional ids of another")
                 .follow(health::takeoverShortfallBytes);
+    }
+
+    public CoordinatorPlacement placement() {
+        return placement;
     }
 
     @Override
@@ -93,6 +102,7 @@ public final class MemoryHealthComponent implements Component {
         return DescribeMemoryResponse.builder()
                 .problems(problems)
                 .loadableBytes(coordinators.loadableBytes())
+                .stateTopics(coordinators.stateTopics())
                 .handovers(coordinators.handovers(partition -> successors.best(partition, canTakeOver)))
                 .build();
     }
