@@ -169,7 +169,9 @@ final class RandomMessages {
 
     /** A random value for a field, which differs from its default more often than not. */
     Object value(Field field) {
-        if (field.nullable().contains(version) && random.nextInt(4) == 0) {
+        // Only our definition allows null metrics.
+        boolean kafkaForbidsNull = !ownFields && definition.name().equals("PushTelemetryRequest");
+        if (field.nullable().contains(version) && !kafkaForbidsNull && random.nextInt(4) == 0) {
             return null;
         }
         return value(field.type());
