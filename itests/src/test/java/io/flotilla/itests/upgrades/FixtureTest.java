@@ -55,6 +55,9 @@ final class FixtureTest {
             if (FormatGate.MIRRORED_SHARE_GROUPS.isOpenAt(formatVersion)) {
                 MirrorFixture.assertQueueStored(cluster.data(1));
             }
+            if (formatVersion >= PositionFixture.SINCE_FORMAT) {
+                PositionFixture.assertStored(cluster.data(1));
+            }
             Map<String, String> properties = formatVersion >= FeatureFixture.SINCE_FORMAT
                     ? FeatureFixture.properties(cluster.data(1))
                     : Fixture.PROPERTIES;
@@ -75,6 +78,9 @@ final class FixtureTest {
             }
             if (hasFormat6) {
                 assertFormat6Served(formatVersion, clients, cluster.data(1));
+            }
+            if (formatVersion >= PositionFixture.SINCE_FORMAT) {
+                new PositionFixture(clients).assertWhole();
             }
             if (hasMerges) {
                 new MergeFixture(clients).assertWhole();

@@ -105,6 +105,7 @@ final class FixtureWriter {
         fixture.writeSecondHalf();
         mirrors.writeSecondHalf(source);
         new GroupFixture(clients).write();
+        new PositionFixture(clients).write();
         new StreamsFixture(clients).write();
         stop();
     }
