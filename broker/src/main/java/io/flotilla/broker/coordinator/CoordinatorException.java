@@ -5,7 +5,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletionException;
 
 /** A coordinator could not answer; what a client is told. Carries no stack trace. */
-public final class CoordinatorException extends RuntimeException {
+public class CoordinatorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode error;

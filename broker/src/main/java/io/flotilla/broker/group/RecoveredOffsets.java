@@ -105,9 +105,9 @@ final class RecoveredOffsets implements Rewinds.Positions {
     private static Optional<MachineRecord> limit(
             Group group, String topic, CommittedOffset offset, Check check, long end) {
         int partition = check.partition().partition();
-        CommittedOffset checked = offset.limitedTo(end, check.term());
+
         if (offset.offset() <= end) {
-            group.offsets.replace(topic, partition, checked);
+            group.offsets.replace(topic, partition, offset.limitedTo(end, check.passedTerm()));
             return Optional.empty();
         }
         LOG.info(
@@ -117,7 +117,8 @@ final class RecoveredOffsets implements Rewinds.Positions {
                 partition,
                 offset.offset(),
                 end);
+        CommittedOffset moved = offset.limitedTo(end, check.term());
         return Optional.of(GroupRecords.copiedOffset(
-                group.id, topic, partition, checked, group.offsets.safeOffset(topic, partition)));
+                group.id, topic, partition, moved, group.offsets.safeOffset(topic, partition)));
     }
 }

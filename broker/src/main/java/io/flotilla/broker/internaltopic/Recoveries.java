@@ -1,5 +1,6 @@
 package io.flotilla.broker.internaltopic;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -19,7 +20,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Recoveries {
     /** For a coordinator that knows no partitions. */
-    public static final Recoveries NONE =
-            new Recoveries(() -> MetadataImage.EMPTY, new Leaders(), broker -> false, Recoveries::fail, Long.MIN_VALUE);
+    public static final Recoveries NONE = new Recoveries(
+            () -> MetadataImage.EMPTY, new Leaders(), broker -> false, Recoveries::fail, timeMs -> false);
 
     /** The term of a position whose coordinator knew none, or ran release 0.8.0 or older. */
     private static final int NO_TERM = 0;
@@ -45,28 +48,33 @@ public final class Recoveries {
     private final Leaders leaders;
     private final IntPredicate isAlive;
     private final BrokerChannel channel;
-    private final long startedMs;
+    private final LongPredicate wasStoredBeforeStart;
 
     /**
      * A question for a partition's leader: where does the history end in which a position was stored?
      *
      * @param lastTerm the highest term that this history can have in the log
-     * @param term the partition's present {@link #term(PartitionId) term}, which the position carries once it is checked
+     * @param term the partition's present {@link #term(PartitionId) term}
      */
-    public record Check(PartitionId partition, int lastTerm, int term) {}
+    public record Check(PartitionId partition, int lastTerm, int term) {
+        /** Returns the term for a position that has passed. It is negative, so that only a recovery causes another check. */
+        public int passedTerm() {
+            return -Math.abs(term);
+        }
+    }
 
-    /** Takes when this broker started, in milliseconds since the epoch. */
+    /** Takes the result of {@link #precedesNow} from when this broker started. */
     public Recoveries(
             Supplier<MetadataImage> metadata,
             Leaders leaders,
             IntPredicate isAlive,
             BrokerChannel channel,
-            long startedMs) {
+            LongPredicate wasStoredBeforeStart) {
         this.metadata = metadata;
         this.leaders = leaders;
         this.isAlive = isAlive;
         this.channel = channel;
-        this.startedMs = startedMs;
+        this.wasStoredBeforeStart = wasStoredBeforeStart;
     }
 
     /** Returns the term to store with a position. It is negative if its leader is gone, because a later term may then have begun. */
@@ -90,19 +98,23 @@ public final class Recoveries {
      * @param term the partition's present {@link #term(PartitionId) term}
      */
     public @Nullable Check check(PartitionId partition, int storedTerm, long storedMs, int term) {
-        if (storedMs <= startedMs && storedTerm > 0 && term > 0 && term != storedTerm) {
-            if (term > storedTerm) {
-                return new Check(partition, storedTerm, term);
-            }
-            // The leader of a lower term is usually deposed, but nobody deposes the only replica.
-            Assignment assignment = assignment(partition);
-            return assignment != null && assignment.replicas().size() == 1
-                    ? new Check(partition, term - 1, term)
-                    : null;
-        }
         int lastTerm =
                 storedTerm == NO_TERM ? RecoveryTerms.at(storedMs) : RecoveryTerms.lastBeforeGap(Math.abs(storedTerm));
+        if (term > 0 && storedTerm >= 0 && wasStoredBeforeStart.test(storedMs)) {
+            lastTerm = storedTerm == NO_TERM ? lastTerm : storedTerm;
+            // A restored log may repeat a term. Only a sole broker knows that the present term began after the
+            // position.
+            lastTerm = metadata.get().brokers().size() == 1 ? Math.min(lastTerm, term - 1) : lastTerm;
+        }
         return Math.abs(term) > lastTerm ? new Check(partition, lastTerm, term) : null;
+    }
+
+    /** Returns the test for whether a time in milliseconds since the epoch precedes this call, even if the clock is set back later. */
+    public static LongPredicate precedesNow(Clock clock) {
+        long nowMs = clock.millis();
+        long nowNanos = clock.nanoTime();
+        return timeMs -> timeMs <= nowMs
+                && timeMs <= clock.millis() - TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - nowNanos);
     }
 
     private @Nullable Assignment assignment(PartitionId partition) {

@@ -70,9 +70,18 @@ public final class Rewinds {
     /** Starts to check a group, and returns the error that makes its reader retry. */
     public CoordinatorException postpone(String groupId) {
         check(List.of(groupId));
-        return new CoordinatorException(
-                ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                "the coordinator is checking the group's positions after a recovery");
+        return new CheckPendingException();
+    }
+
+    /** A position awaits its check, which usually takes one round trip. */
+    public static final class CheckPendingException extends CoordinatorException {
+        private static final long serialVersionUID = 1L;
+
+        private CheckPendingException() {
+            super(
+                    ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+                    "the coordinator is checking the group's positions after a recovery or a restart");
+        }
     }
 
     private void scheduleTurn(long delayMs) {

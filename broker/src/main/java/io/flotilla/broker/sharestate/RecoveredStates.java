@@ -51,7 +51,7 @@ final class RecoveredStates implements Rewinds.Positions {
     private Optional<MachineRecord> limit(String groupId, Snapshot stored, Check check, long end) {
         Snapshot next = stored.limitedTo(end, check.term());
         if (next.newest().equals(stored.newest()) && next.leaderEpoch() == stored.leaderEpoch()) {
-            groups.apply(groupId).replace(check.partition(), stored.inTerm(check.term()));
+            groups.apply(groupId).replace(check.partition(), stored.inTerm(check.passedTerm()));
             return Optional.empty();
         }
         LOG.info(

@@ -140,6 +140,32 @@ class RecoveredOffsetsTest {
     }
 
     @Test
+    void aSoleBrokerNoticesARestoredLogThatRepeatsATerm() {
+        log.elect(2, 100);
+        bed.commit(commit(1_000));
+        restartWith(log.recoveries(bed.loop.millis()));
+        assertThat(fetch().offset()).isEqualTo(100);
+    }
+
+    @Test
+    void aTermOutlastsTheRestartOfAnotherBroker() {
+        log.metadata.addBroker(2);
+        log.elect(2, 100);
+        bed.commit(commit(1_000));
+        restartWith(log.recoveries(bed.loop.millis()));
+        assertThat(fetch().offset()).isEqualTo(1_000);
+    }
+
+    @Test
+    void aSoleBrokerAlsoChecksOffsetsWithoutATerm() {
+        restartWith(Recoveries.NONE);
+        bed.commit(commit(1_000));
+        log.elect(2, 100);
+        restartWith(log.recoveries(bed.loop.millis()));
+        assertThat(fetch().offset()).isEqualTo(100);
+    }
+
+    @Test
     void afterARestartAPartitionWithoutALeaderHoldsUpNoConsumer() {
         bed.commit(commit(1_000));
         log.elect(2, 1_000);

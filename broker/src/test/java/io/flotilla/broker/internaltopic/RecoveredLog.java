@@ -33,7 +33,7 @@ public final class RecoveredLog implements BrokerChannel {
     }
 
     public Recoveries recoveries(long startedMs) {
-        return new Recoveries(metadata::image, leaders, broker -> alive, this, startedMs);
+        return new Recoveries(metadata::image, leaders, broker -> alive, this, timeMs -> timeMs <= startedMs);
     }
 
     public int term() {

@@ -1,11 +1,15 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.internaltopic.Rewinds.CheckPendingException;
+import io.flotilla.broker.lifecycle.Retry;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -26,6 +30,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -43,6 +48,8 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     private static final int SEVERAL_GROUPS_SINCE = 8;
     private static final int TOPIC_IDS_SINCE = 10;
     private static final long NO_OFFSET = -1;
+    private static final long CHECK_POLL_MS = 10;
+    private static final int MAX_CHECK_POLLS = 50;
 
     private final GroupCoordinators coordinators;
     private final MetadataCache metadata;
@@ -58,7 +65,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         MetadataImage image = metadata.image();
         List<OffsetFetchRequest.Group> asked = limitRepeats(groups(context, request), byId);
         Function<OffsetFetchRequest.Group, CompletableFuture<OffsetFetchResponse.Group>> fetch =
-                group -> fetchAllowed(context.permissions(), group, image, byId, request.requireStable());
+                group -> fetchAllowed(context, group, image, byId, request.requireStable());
         // Consumers name their partitions, and never wait for a turn.
         var fetched = asked.stream().allMatch(group -> group.topics() != null)
                 ? Futures.gatherInSlices(context.loop(), asked, fetch)
@@ -122,16 +129,17 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAllowed(
-            Permissions permissions,
+            RequestContext context,
             OffsetFetchRequest.Group group,
             MetadataImage image,
             boolean byId,
             boolean requireStable) {
+        Permissions permissions = context.permissions();
         if (!permissions.check(Operation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
             return CompletableFuture.completedFuture(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
         }
         if (group.topics() == null) {
-            return fetchAll(group, image, byId, requireStable)
+            return fetchAll(context.loop(), group, image, byId, requireStable)
                     .thenApply(all -> with(
                             all,
                             all.topics().stream()
@@ -150,6 +158,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
             }
         }
         return fetch(
+                        context.loop(),
                         OffsetFetchRequest.Group.builder()
                                 .groupId(group.groupId())
                                 .memberId(group.memberId())
@@ -170,7 +179,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetch(
-            OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
+            EventLoop loop, OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (OffsetFetchRequest.GroupTopic asked : group.topics()) {
             TopicInfo topic = byId ? image.topic(asked.topicId()) : image.topic(asked.name());
@@ -182,20 +191,31 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
             }
         }
         return GroupCalls.part(
-                coordinators.read(group.groupId(), machine -> checked(machine, group)
+                read(loop, group.groupId(), machine -> checked(machine, group)
                         .fetch(group.groupId(), partitions, requireStable)),
                 offsets -> found(group, image, byId, offsets.iterator()),
                 error -> failed(group, error));
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAll(
-            OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
+            EventLoop loop, OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
         return GroupCalls.part(
-                coordinators.read(group.groupId(), machine -> checked(machine, group)
+                read(loop, group.groupId(), machine -> checked(machine, group)
                         .withCheckedOffsets(group.groupId())
                         .fetchAll(group.groupId(), requireStable)),
                 all -> everything(group, image, byId, all),
                 error -> failed(group, error));
+    }
+
+    /** Waits briefly for the check of the offsets, because some clients pause long before they retry, and some tools never do. */
+    private <R> CompletableFuture<R> read(EventLoop loop, String groupId, Function<GroupMachine, Outcome<R>> command) {
+        AtomicInteger polls = new AtomicInteger();
+        return Retry.run(
+                loop,
+                CHECK_POLL_MS,
+                () -> coordinators.read(groupId, command),
+                failure -> Futures.cause(failure) instanceof CheckPendingException
+                        && polls.incrementAndGet() <= MAX_CHECK_POLLS);
     }
 
     private static GroupMachine checked(GroupMachine machine, OffsetFetchRequest.Group group) {

@@ -83,7 +83,7 @@ public final class GroupComponent implements Component {
                 parts.leaders(),
                 parts.fitness()::isAlive,
                 parts.controller()::askBroker,
-                parts.environment().clock().millis());
+                Recoveries.precedesNow(parts.environment().clock()));
         this.groups = new GroupCoordinators(
                 GroupSettings.of(parts.config(), retention),
                 heap,
