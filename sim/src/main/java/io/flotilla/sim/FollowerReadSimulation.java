@@ -148,7 +148,8 @@ public final class FollowerReadSimulation {
             SimClient client = newClient("consumer");
             var reader = new PartitionReader(
                     client, history, new Directory(client, cluster.size()), partition, oracle, reads);
-            consumers.add(new RackConsumer(reader, LeaderRackWorkload.RACK + rack, health));
+            RackConsumer.Rule rule = pick(List.of(RackConsumer.Rule.values()));
+            consumers.add(new RackConsumer(reader, LeaderRackWorkload.RACK + rack, rule, health));
         }
     }
 

@@ -420,7 +420,7 @@ public final class Simulation {
         SimClient client = newClient("nearby" + rack);
         Directory directory = new Directory(client, options.brokers());
         var reader = new PartitionReader(client, history, directory, new Partition(topic, 0), oracle, reads);
-        workloads.add(new RackConsumer(reader, LeaderRackWorkload.RACK + rack, health));
+        workloads.add(new RackConsumer(reader, LeaderRackWorkload.RACK + rack, RackConsumer.Rule.JAVA, health));
     }
 
     private List<CreateTopicsRequest.Config> configs(String topic) {

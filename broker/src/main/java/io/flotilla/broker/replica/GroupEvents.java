@@ -84,6 +84,9 @@ final class GroupEvents implements GroupListener {
         role = newRole;
         replica.elected = newRole == Role.LEADER;
         replica.term = newTerm;
+        if (leader == RaftCore.NO_NODE && replica.leaderId != RaftCore.NO_NODE) {
+            replica.leaderLostNanos = shard.clock().nanoTime();
+        }
         replica.leaderId = leader;
         replica.stateChanged();
         minInSync.membersChanged();

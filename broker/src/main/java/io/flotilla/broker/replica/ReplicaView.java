@@ -43,6 +43,10 @@ public abstract class ReplicaView implements LedPartition {
     volatile BatchLimits limits;
     volatile int term;
     volatile int leaderId = -1;
+
+    /** When {@link #leaderId} last became -1. Written before it. */
+    volatile long leaderLostNanos;
+
     volatile boolean redirectsConsumers;
     volatile boolean elected;
     volatile boolean leading;
@@ -86,6 +90,7 @@ public abstract class ReplicaView implements LedPartition {
         this.log = log;
         this.traffic = shard.metrics().traffic(id.topicId());
         this.directory = directory;
+        this.leaderLostNanos = shard.clock().nanoTime();
     }
 
     @Override
@@ -136,6 +141,11 @@ public abstract class ReplicaView implements LedPartition {
     /** Node id of the leader in this term, or -1. */
     public final int leaderId() {
         return leaderId;
+    }
+
+    /** Whether this replica knows no leader, and lost the last one or was opened less than so many nanoseconds ago. */
+    public final boolean lostLeaderWithin(long nanos) {
+        return leaderId < 0 && shard.clock().nanoTime() - leaderLostNanos < nanos;
     }
 
     /** Whether this follower sends its consumers to the leader, because it lags, its link is congested or its broker is unfit. */

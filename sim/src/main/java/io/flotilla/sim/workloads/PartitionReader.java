@@ -226,7 +226,7 @@ public final class PartitionReader {
 
     private int chooseBroker() {
         if (route != null) {
-            return route.broker(directory.leader(partition));
+            return route.next(directory.leader(partition), directory.leaderEpoch(partition));
         }
         return reads == Reads.LEADER ? directory.leader(partition) : directory.anyReplica(partition, avoided);
     }
@@ -296,7 +296,8 @@ public final class PartitionReader {
         }
         ErrorCode error = ErrorCode.of(answer.errorCode());
         if (error == ErrorCode.NONE) {
-            if (reads == Reads.CURRENT_ANYWHERE) {
+            // A follower that sends the consumer to the leader reports no offsets.
+            if (reads == Reads.CURRENT_ANYWHERE && (route == null || answer.highWatermark() >= 0)) {
                 history.add(new Event.BoundTold(
                         Event.Source.CURRENT, partition, Event.Bound.HIGH_WATERMARK, answer.highWatermark(), since));
             }

@@ -27,6 +27,14 @@ public final class RackConsumer implements Workload {
     private static final long FLAP_WINDOW_MS = 9_000;
     private static final long CHECK_MS = 100;
 
+    /** When a client leaves its follower. */
+    public enum Rule {
+        /** At any error, or for a replica that an answer without an error names. */
+        JAVA,
+        /** Only for a replica that an answer names. After an error it refreshes its metadata, and asks the same follower again. */
+        FRANZ_GO
+    }
+
     /** The leader could serve the offsets below {@code offset} at the virtual time {@code nanos}. */
     private record Servable(long offset, long nanos) {}
 
@@ -49,12 +57,12 @@ public final class RackConsumer implements Workload {
     private Health.@Nullable Leader leader;
 
     /** Takes over a reader that has not started. */
-    public RackConsumer(PartitionReader reader, String rack, Health health) {
+    public RackConsumer(PartitionReader reader, String rack, Rule rule, Health health) {
         this.client = reader.client();
         this.health = health;
         this.partition = reader.partition();
         this.reader = reader;
-        this.route = new RackRoute(rack, this::sentBack);
+        this.route = new RackRoute(rack, rule, this::sentBack);
         reader.follow(route);
     }
 
@@ -112,7 +120,7 @@ public final class RackConsumer implements Workload {
                             MAX_TRAIL_MS,
                             reader.position(),
                             unread.getLast().offset(),
-                            route.broker(healthy.broker().id()),
+                            route.broker(),
                             reader.trouble()));
         }
     }

@@ -55,6 +55,7 @@ final class Fetch {
     private final RequestContext context;
     private final FetchMemory memory;
     private final Partitions partitions;
+    private final Referrals referrals;
     private final MetadataImage image;
     private final FetchSession session;
     private final FetchSession.Reader reader;
@@ -91,6 +92,7 @@ final class Fetch {
     Fetch(
             RequestContext context,
             Partitions partitions,
+            Referrals referrals,
             FetchSession session,
             FetchSession.Reader reader,
             Limits limits,
@@ -99,6 +101,7 @@ final class Fetch {
         this.memory = context.maxFetchBytes();
         this.loop = context.loop().forClients(Fetch.class);
         this.partitions = partitions;
+        this.referrals = referrals;
         this.image = partitions.image();
         this.session = session;
         this.reader = reader;
@@ -167,7 +170,7 @@ final class Fetch {
         return allowed ? partitions.find(topic, byId, key.partition()) : Partitions.Found.DENIED;
     }
 
-    /** Follows {@link #find}. A partition without a replica in the consumer's rack has no choice to make, and can be parked. */
+    /** Follows {@link #find}. A partition without a replica in the consumer's rack has no choice to make. */
     private NodeSet nearerReplicas(Partitions.Found found) {
         if (found.replica() == null || reader.nearer().isEmpty()) {
             return NodeSet.EMPTY;
@@ -243,7 +246,7 @@ final class Fetch {
                     continueOn(part.home(), () -> readFrom(number));
                     return;
                 }
-                CompletableFuture<ReadResult> read = part.read(room, bytes == 0);
+                CompletableFuture<ReadResult> read = part.read(room, bytes == 0, referrals, context.connectionId());
                 if (!read.isDone()) {
                     read.whenComplete((result, failure) -> loop.dispatch(() -> Steps.take(
                             done, () -> readFrom(hold(part, part.take(result, failure)) ? number + 1 : number))));

@@ -36,6 +36,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
     private final FetchSessions sessions;
     private final WaitingFetches waiting;
     private final NearestReplica nearest;
+    private final Referrals referrals;
     private final int fetchMaxBytes;
     private final Quotas quotas;
     private final Clock clock;
@@ -53,6 +54,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         this.sessions = sessions;
         this.waiting = waiting;
         this.nearest = nearest;
+        this.referrals = new Referrals(clock);
         this.fetchMaxBytes = fetchMaxBytes;
         this.quotas = quotas;
         this.clock = clock;
@@ -86,7 +88,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                                             fetchMaxBytes,
                                             context.maxFetchBytes().getAsInt()))),
                     quotas.fetchBytes(context.principal(), context.clientId(), context.connectionId()));
-            NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
+            NodeSet nearer = nearest.nearer(partitions.image(), request.rackId(), context.listener());
             int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
             FetchSession.Reader reader = new FetchSession.Reader(
                     context.requester(), !request.rackId().isEmpty(), nearer, readCommitted);
@@ -108,7 +110,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             FetchSessions.Opened.Session opened,
             FetchSession.Reader reader,
             Fetch.Limits limits) {
-        return new Fetch(context, partitions, opened.session(), reader, limits, clock)
+        return new Fetch(context, partitions, referrals, opened.session(), reader, limits, clock)
                 .run()
                 .thenApply(nothing -> respond(context, opened, reader.readCommitted()))
                 .whenComplete((response, failure) -> {
@@ -169,7 +171,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                 opened.incremental() ? opened.session().active() : opened.named()) {
             FetchResponse.Partition answer = partition.part == null
                     ? partition.lastAnswer(readCommitted)
-                    : partition.part.answer(partitions, context.apiVersion());
+                    : partition.part.answer(partitions, nearest.nodeId(), context.apiVersion());
             if (answer.currentLeader().leaderId() >= 0) {
                 withLeader.add(answer);
             }

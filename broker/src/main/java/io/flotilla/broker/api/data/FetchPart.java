@@ -17,6 +17,7 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -30,6 +31,9 @@ final class FetchPart {
     private static final short FIRST_VERSION_WITH_STORAGE_ERROR = 6;
     private static final short FIRST_VERSION_WITH_OFFSET_NOT_AVAILABLE = 11;
     private static final short FIRST_VERSION_WITH_LEADERS = 12;
+
+    /** A replica without a leader for this long is cut off. Until then, the leader may have died and an election be under way. */
+    private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     final SessionPartition wanted;
 
@@ -133,7 +137,6 @@ final class FetchPart {
 
     /**
      * Ends the fetch. A replica without a leader serves what it has, and then must not keep a consumer that may find more elsewhere.
-     * NOT_LEADER_OR_FOLLOWER makes every client look for the leader; kafkajs only retries OFFSET_NOT_AVAILABLE.
      *
      * @param timeUp whether the replica has had all the time to catch up
      */
@@ -173,6 +176,10 @@ final class FetchPart {
         return error == ErrorCode.NONE && !nearer.isEmpty() && found.replica().isLeading();
     }
 
+    private boolean mustTryNearer() {
+        return mayRedirect() && !triedNearer;
+    }
+
     /** Whether there is something that the consumer must hear of at once. */
     boolean isUrgent() {
         return error != ErrorCode.NONE || diverging != null || readFrom != NearestReplica.LEADER;
@@ -180,7 +187,7 @@ final class FetchPart {
 
     /** Whether this fetch has nothing to do for the partition until its replica changes. */
     boolean isIdle() {
-        return !isUrgent() && !behind && !hasRecords() && !mayRedirect() && !isLeaderless();
+        return !isUrgent() && !behind && !hasRecords() && !mustTryNearer() && !isLeaderless();
     }
 
     /** Whether the same holds for later fetches. */
@@ -206,7 +213,7 @@ final class FetchPart {
 
     /** Whether {@link #count} can stand in for a read. It cannot if there is something to tell, or more than one fetch may take. */
     boolean isCountable() {
-        if (isUrgent() || mayRedirect() && !triedNearer) {
+        if (isUrgent() || mustTryNearer()) {
             return false;
         }
         long available = available();
@@ -273,8 +280,9 @@ final class FetchPart {
      *
      * @param room bytes left in the whole answer; with none left nothing is read
      * @param atLeastOne read one batch even if it is larger than that
+     * @param connectionId the consumer's, by which the referrals know it
      */
-    CompletableFuture<ReadResult> read(int room, boolean atLeastOne) {
+    CompletableFuture<ReadResult> read(int room, boolean atLeastOne, Referrals referrals, long connectionId) {
         ReplicaView replica = found.replica();
         int epoch = wanted.request.lastFetchedEpoch();
         if (epoch >= 0) {
@@ -291,15 +299,16 @@ final class FetchPart {
                 return nothing();
             }
         }
-        if (!nearer.isEmpty() && replica.isLeading()) {
+        if (readFrom == NearestReplica.LEADER && !nearer.isEmpty() && replica.isLeading()) {
             triedNearer = true;
-            readFrom = replica.reads().chooseFollower(nearer);
-            if (readFrom != NearestReplica.LEADER) {
-                return nothing();
+            int follower = replica.reads().chooseFollower(nearer);
+            if (follower != NearestReplica.LEADER
+                    && referrals.tryRefer(connectionId, found.id(), offset(), hasRecords())) {
+                readFrom = follower;
             }
         }
         int limit = Math.min(wanted.request.partitionMaxBytes(), room);
-        if (room <= 0 || !hasRecords()) {
+        if (readFrom != NearestReplica.LEADER || room <= 0 || !hasRecords()) {
             return nothing();
         }
         return readCommitted
@@ -406,21 +415,32 @@ final class FetchPart {
     // ---- the answer
 
     /**
-     * Also names the leader beside an error that should send the consumer there. Old releases of librdkafka, which send no leader epoch,
-     * leave a follower only for another preferred replica.
+     * The leader, if a consumer with a rack should get there what this broker cannot serve; otherwise -1. A consumer that knows another
+     * leader epoch needs the error, which makes it refresh its metadata.
      */
-    private int preferredReadReplica(Partitions partitions) {
-        boolean sendsBack = error == ErrorCode.NOT_LEADER_OR_FOLLOWER || error == ErrorCode.KAFKA_STORAGE_ERROR;
-        if (!sendsBack || !hasRack || wanted.request.currentLeaderEpoch() >= 0) {
-            return readFrom;
+    private int leaderToReturnTo(Partitions partitions, int nodeId) {
+        boolean cannotServe = error == ErrorCode.NOT_LEADER_OR_FOLLOWER
+                || error == ErrorCode.KAFKA_STORAGE_ERROR
+                || error == ErrorCode.OFFSET_NOT_AVAILABLE;
+        if (!cannotServe
+                || !hasRack
+                || found.replica() != null && found.replica().isElected()) {
+            return NearestReplica.LEADER;
         }
         Leader leader = partitions.leader(found.id());
-        boolean isElsewhere = found.replica() == null || !found.replica().isElected();
-        return leader != null && isElsewhere ? leader.brokerId() : NearestReplica.LEADER;
+        int epoch = wanted.request.currentLeaderEpoch();
+        return leader != null && leader.brokerId() != nodeId && (epoch < 0 || epoch == leader.term())
+                ? leader.brokerId()
+                : NearestReplica.LEADER;
     }
 
-    /** The answer in a version of the response. */
-    FetchResponse.Partition answer(Partitions partitions, short version) {
+    /** Whether the last known leader may be dead. The error then stays, or kafkajs would wait for that broker for minutes. */
+    private boolean mayBeElecting() {
+        return found.replica() != null && found.replica().lostLeaderWithin(ELECTION_NANOS);
+    }
+
+    /** The answer of broker {@code nodeId} in a version of the response. */
+    FetchResponse.Partition answer(Partitions partitions, int nodeId, short version) {
         if (storeFailed && !isUrgent() && !records.isReadable()) {
             error = ErrorCode.KAFKA_STORAGE_ERROR;
         }
@@ -428,12 +448,24 @@ final class FetchPart {
                 || error == ErrorCode.KAFKA_STORAGE_ERROR && version < FIRST_VERSION_WITH_STORAGE_ERROR) {
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
+        if (error == ErrorCode.OFFSET_OUT_OF_RANGE
+                && hasRack
+                && !found.replica().isElected()) {
+            // The leader's log may start earlier, and most clients would reset their position or stop.
+            error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        }
+        int returnTo = leaderToReturnTo(partitions, nodeId);
         FetchResponse.Partition.Builder answer = FetchResponse.Partition.builder()
                 .partitionIndex(wanted.key.partition())
                 .errorCode(error.code())
                 .highWatermark(-1)
-                .preferredReadReplica(preferredReadReplica(partitions))
+                .preferredReadReplica(returnTo == NearestReplica.LEADER ? readFrom : returnTo)
                 .records(records);
+        if (returnTo != NearestReplica.LEADER && !mayBeElecting()) {
+            // Only this moves every client: kafkajs drops a response with an error, and franz-go stays unless a replica
+            // is named.
+            return answer.errorCode(ErrorCode.NONE.code()).build();
+        }
         if (error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE) {
             long stable = found.replica().lastStableOffset();
             long committed = found.replica().highWatermark();

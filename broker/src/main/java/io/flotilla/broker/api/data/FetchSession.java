@@ -51,6 +51,9 @@ final class FetchSession {
 
     private static final long COUNT_PARKED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How often the parked partitions of a consumer in another rack look for a nearer replica, which may have recovered. */
+    private static final long RETRY_NEARER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final int id;
     private final boolean byId;
     private final Principal owner;
@@ -69,6 +72,7 @@ final class FetchSession {
     private Reader lastReader;
     private long nextTurn;
     private long parkedCountedNanos;
+    private long allActivatedNanos;
     private final AtomicBoolean busy = new AtomicBoolean();
     private int nextEpoch = 1;
     private volatile long lastUsedNanos;
@@ -213,7 +217,9 @@ final class FetchSession {
      */
     void begin(MetadataImage image, Reader reader, Consumer<ClientLoop> onChange) {
         listener = onChange;
-        if (!reader.equals(lastReader) || !lastImage.refersTo(image)) {
+        boolean retriesNearer = !reader.nearer().isEmpty() && lastUsedNanos - allActivatedNanos >= RETRY_NEARER_NANOS;
+        if (retriesNearer || !reader.equals(lastReader) || !lastImage.refersTo(image)) {
+            allActivatedNanos = lastUsedNanos;
             lastReader = reader;
             lastImage = new WeakReference<>(image);
             wanted.values().forEach(this::activate);

@@ -21,16 +21,20 @@ public final class NearestReplica {
         this.rackAware = rackAware;
     }
 
+    int nodeId() {
+        return nodeId;
+    }
+
     /**
-     * The brokers in a consumer's rack; none when this broker is one of them.
+     * The brokers in a consumer's rack that have its listener; none when this broker is one of them.
      *
      * @param rack as the consumer says ({@code client.rack}); empty when it does not
      */
-    NodeSet nearer(MetadataImage image, String rack) {
+    NodeSet nearer(MetadataImage image, String rack, String listener) {
         NodeSet nearer = NodeSet.EMPTY;
         if (rackAware && !rack.isEmpty()) {
             for (BrokerInfo broker : image.brokers().values()) {
-                if (rack.equals(broker.rack())) {
+                if (rack.equals(broker.rack()) && broker.address(listener) != null) {
                     if (broker.id() == nodeId) {
                         return NodeSet.EMPTY;
                     }

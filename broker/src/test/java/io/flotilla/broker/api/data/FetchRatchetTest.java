@@ -34,6 +34,7 @@ class FetchRatchetTest extends FetchFixture {
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private final TestLoop otherLoop = new TestLoop();
     private long endOffset;
+    private String rack = "";
 
     private record Cost(long tasks, long wakeUps, long timers, long bytes) {
         Cost minus(Cost other) {
@@ -45,6 +46,21 @@ class FetchRatchetTest extends FetchFixture {
     void aFetchCostsWhatChangedNotWhatItNames() {
         cluster.createTopic(WIDE, MANY);
         cluster.loop.advance(1_000);
+        assertCosts(new Cost(0, 0, 0, 0));
+    }
+
+    @Test
+    void aDeadFollowerInTheConsumersRackAddsNothingPerPartition() {
+        cluster.createTopic(WIDE, MANY);
+        cluster.loop.advance(1_000);
+        cluster.kill(follower);
+        cluster.loop.advance(5_000);
+        rack = "rack-" + follower;
+        assertCosts(new Cost(0, 1, 0, 600));
+    }
+
+    /** @param extra what a fetch may spend to look for a nearer replica, on the loop of the partition that changed */
+    private void assertCosts(Cost extra) {
         for (TestLoop loop : List.of(cluster.loop, otherLoop)) {
             for (boolean session : List.of(true, false)) {
                 Cost few = costOfFetch(loop, session, FEW);
@@ -54,10 +70,10 @@ class FetchRatchetTest extends FetchFixture {
                         .as("session %s, other loop %s", session, crosses)
                         .allSatisfy(cost -> {
                             assertThat(cost.tasks()).isLessThanOrEqualTo(crosses ? 3 : 1);
-                            assertThat(cost.wakeUps()).isLessThanOrEqualTo(crosses ? 1 : 0);
+                            assertThat(cost.wakeUps()).isLessThanOrEqualTo(crosses ? 1 + extra.wakeUps() : 0);
                             assertThat(cost.timers()).isLessThanOrEqualTo(1);
                         });
-                assertThat(few.bytes()).isLessThanOrEqualTo(session ? 3_200 : 4_800);
+                assertThat(few.bytes() - extra.bytes()).isLessThanOrEqualTo(session ? 3_200 : 4_800);
                 assertThat((many.bytes() - few.bytes()) / (MANY - FEW))
                         .as("bytes per idle partition")
                         .isLessThanOrEqualTo(session ? 0 : 200);
@@ -83,7 +99,8 @@ class FetchRatchetTest extends FetchFixture {
                 .mapToObj(index ->
                         from(index == 0 ? endOffset : 0).partition(index).build())
                 .toList();
-        return request(new FetchRequest.Topic("", TestCluster.topicId(WIDE), named));
+        return request(new FetchRequest.Topic("", TestCluster.topicId(WIDE), named))
+                .rackId(rack);
     }
 
     private Cost measureFetch(TestLoop loop, FetchRequest request) {

@@ -3,11 +3,16 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.listeners.Endpoint;
+import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import java.util.List;
@@ -140,6 +145,55 @@ class NearestReplicaTest {
     }
 
     @Test
+    void nobodyIsSentToABrokerWithoutTheirListener() {
+        MetadataState state = new MetadataState();
+        Endpoint internal = new Endpoint("INTERNAL", new HostPort("host", 9092));
+        state.brokers = state.brokers.plus(follower, new BrokerInfo(follower, "host", 9092, "rack", List.of(internal)));
+        NearestReplica nearest = new NearestReplica(leader, true);
+        assertThat(nearest.nearer(state.image(), "rack", "EXTERNAL")).isEqualTo(NodeSet.EMPTY);
+        assertThat(nearest.nearer(state.image(), "rack", "INTERNAL")).isEqualTo(NodeSet.EMPTY.with(follower));
+    }
+
+    @Test
+    void theLeaderServesAConsumerThatKeepsReturningAtTheSameOffsetForAWhile() {
+        FetchHandler handler = handler(leader, true);
+        FetchRequest first = request(follower, 0).build();
+        assertSentTo(follower, only(client.ask(handler, LATEST, first)));
+        assertSentTo(follower, only(client.ask(handler, LATEST, first)));
+        assertServed(only(client.ask(handler, LATEST, first)), "0:a");
+        assertSentTo(follower, only(new TestClient(cluster).ask(handler, LATEST, first)));
+
+        cluster.produce(leader, Batches.of("b"));
+        FetchRequest second = request(follower, 1).build();
+        assertServed(only(client.ask(handler, LATEST, second)), "1:b");
+        cluster.loop.advance(Referrals.SERVE_TIME.toMillis());
+        assertSentTo(follower, only(client.ask(handler, LATEST, second)));
+    }
+
+    @Test
+    void anIdleConsumerIsKeptOnlyIfItBouncesStraightBack() {
+        FetchHandler handler = handler(leader, true);
+        FetchRequest atTheEnd = request(follower, 1).maxWaitMs(0).build();
+        for (int check = 0; check < 5; check++) {
+            cluster.loop.advance(2_000);
+            assertSentTo(follower, only(client.ask(handler, LATEST, atTheEnd)));
+        }
+        assertSentTo(follower, only(client.ask(handler, LATEST, atTheEnd)));
+        assertServed(only(client.ask(handler, LATEST, atTheEnd)));
+    }
+
+    @Test
+    void aConsumerThatReturnsWithProgressIsSentToItsFollowerAgain() {
+        FetchHandler handler = handler(leader, true);
+        for (int offset = 0; offset < 5; offset++) {
+            assertSentTo(
+                    follower,
+                    only(client.ask(handler, LATEST, request(follower, offset).build())));
+            cluster.produce(leader, Batches.of("b"));
+        }
+    }
+
+    @Test
     void nobodyIsSentToABrokerThatIsDown() {
         cluster.kill(follower);
         cluster.loop.advance(1000);
@@ -188,8 +242,8 @@ class NearestReplicaTest {
         CompletableFuture<FetchResponse> waiting =
                 fetch(follower, request(follower, 1).minBytes(10_000).maxWaitMs(60_000));
         fallBehind();
-        assertError(only(waiting), ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        assertError(only(fetch(follower, request(follower, 0))), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertSentTo(leader, only(waiting));
+        assertSentTo(leader, only(fetch(follower, request(follower, 0))));
         assertServed(only(fetch(leader, request(follower, 1))), "1:b");
 
         cluster.broker(follower).releaseDisk();
@@ -201,15 +255,29 @@ class NearestReplicaTest {
     }
 
     @Test
-    void aFollowerNamesTheLeaderOnlyToClientsThatIgnoreItsError() {
+    void aFollowerNamesTheLeaderWithoutAnErrorAndWithoutItsOldOffsets() {
         assertServed(only(fetch(follower, request(follower, 0))), "0:a");
         fallBehind();
-        assertThat(only(fetch(follower, request(follower, 0))).preferredReadReplica())
-                .isEqualTo(leader);
-        FetchRequest.Builder withEpoch = request(follower, 0)
-                .topics(List.of(from(0, cluster.replica(leader).term())));
-        assertThat(only(fetch(follower, withEpoch)).preferredReadReplica()).isEqualTo(NOBODY);
+        for (int epoch : List.of(-1, cluster.replica(leader).term())) {
+            FetchResponse.Partition answer =
+                    only(fetch(follower, request(follower, 0).topics(List.of(from(0, epoch)))));
+            assertSentTo(leader, answer);
+            assertThat(answer.highWatermark()).isEqualTo(-1);
+            assertThat(answer.lastStableOffset()).isEqualTo(-1);
+        }
         cluster.broker(follower).releaseDisk();
+    }
+
+    @Test
+    void aBrokerThatLostTheReplicaNamesTheLeaderUnlessTheConsumersMetadataIsOld() {
+        cluster.reassign(leader, 6 - leader - follower);
+        cluster.await(() -> cluster.replica(follower) == null);
+        int term = cluster.replica(leader).term();
+        assertSentTo(leader, only(fetch(follower, request(follower, 0).topics(List.of(from(0, term))))));
+        assertError(
+                only(fetch(follower, request(follower, 0).topics(List.of(from(0, term - 1))))),
+                ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertError(only(fetch(follower, request(follower, 0).rackId(""))), ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
@@ -281,7 +349,9 @@ class NearestReplicaTest {
         CompletableFuture<FetchResponse> ahead = fetch(follower, request(follower, 2));
         assertThat(ahead).isNotDone();
         cluster.loop.advance(500);
-        assertError(only(ahead), ErrorCode.OFFSET_NOT_AVAILABLE);
+        assertSentTo(leader, only(ahead));
+        assertError(
+                only(fetch(follower, request(follower, 2).rackId("").maxWaitMs(0))), ErrorCode.OFFSET_NOT_AVAILABLE);
     }
 
     @Test
@@ -301,6 +371,9 @@ class NearestReplicaTest {
         assertError(only(atTheEnd), ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(only(atTheEnd).preferredReadReplica()).isEqualTo(leader);
         assertServed(only(fetch(follower, request(follower, 0))), "0:a");
+
+        cluster.loop.advance(5_000); // An election would be over, so the leader is probably alive.
+        assertSentTo(leader, only(fetch(follower, request(follower, 1).maxWaitMs(0))));
     }
 
     @Test
@@ -331,10 +404,11 @@ class NearestReplicaTest {
     }
 
     @Test
-    void anOffsetBelowTheLogsStartIsOutOfRangeEverywhere() {
+    void onlyTheLeaderTellsAConsumerWithARackThatItsOffsetIsGone() {
         cluster.deleteRecords(leader, 1);
         cluster.awaitEqualReplicas();
-        assertError(only(fetch(follower, request(follower, 0))), ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertSentTo(leader, only(fetch(follower, request(follower, 0))));
+        assertError(only(fetch(follower, request(follower, 0).rackId(""))), ErrorCode.OFFSET_OUT_OF_RANGE);
         assertError(only(fetch(leader, request(follower, 0))), ErrorCode.OFFSET_OUT_OF_RANGE);
     }
 }

@@ -222,7 +222,7 @@ class ParkedPartitionTest extends FetchFixture {
         cluster.loop.advance(1_000);
         assertThat(send(next().rackId(rack))).isDone();
         cluster.start(follower);
-        cluster.loop.advance(1_000);
+        cluster.loop.advance(5_000);
         assertThat(only(send(next().rackId(rack))).preferredReadReplica()).isEqualTo(follower);
     }
 

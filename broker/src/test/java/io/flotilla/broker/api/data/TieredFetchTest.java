@@ -123,6 +123,23 @@ class TieredFetchTest extends FetchFixture {
     }
 
     @Test
+    void aFollowerWithoutTheStoreSendsAConsumerWithARackToTheLeader() throws IOException {
+        writeHistory();
+        store.away = true;
+        FetchRequest.Builder request = request(topic(TOPIC, from(0))).rackId("rack-" + follower);
+        handler = handler(follower);
+        FetchResponse.Partition answer = await(request);
+        assertThat(records(answer)).isEmpty();
+        assertThat(answer.preferredReadReplica()).isEqualTo(leader);
+
+        store.away = false;
+        handler = handler(leader);
+        assertThat(await(request).preferredReadReplica()).isEqualTo(follower);
+        assertThat(await(request).preferredReadReplica()).isEqualTo(follower);
+        assertThat(records(await(request))).startsWith("0:0");
+    }
+
+    @Test
     void aStoreThatHangsHoldsUpNoOtherPartitionAndEndsInAnError() throws IOException {
         writeHistory();
         cluster.createTopic("other", 1);
