@@ -47,7 +47,8 @@ final class GroupCheck implements Check {
                 if (group.unanswered.getOrDefault(fetched.offset(), 0) == 0) {
                     checkNotBack("is told", group, fetched.group(), fetched.offset(), fetched.since(), entry, report);
                 }
-                if (fetched.offset() >= 0 && !group.unanswered.containsKey(fetched.offset())) {
+                // The coordinator itself stores 0 for an added partition.
+                if (fetched.offset() > 0 && !group.unanswered.containsKey(fetched.offset())) {
                     report.add(
                             Kind.GROUP_OFFSET_INVENTED,
                             "%s is told %d, which no member committed".formatted(fetched.group(), fetched.offset()),
