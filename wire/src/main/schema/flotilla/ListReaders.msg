@@ -13,6 +13,7 @@ request
     user    string
     client  string                    # the client id without UUIDs and numbers
     ageMs   int64                     # of the last request for a group
+  wantsUncommitted  bool tag 2        # for a redrive: also the subscribers without an offset, at -1, and hasGroupless
 
 response
   errorCode  int16
@@ -34,3 +35,4 @@ response
       partition  int32
       offset     int64                # where it continues
       ageMs      int64                # of its last fetch
+  hasGroupless   bool tag 2           # a client that may have no group fetches these topics here, now or regularly

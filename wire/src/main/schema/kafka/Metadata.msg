@@ -9,6 +9,7 @@ request
   allowAutoTopicCreation              bool        4+   = true
   includeClusterAuthorizedOperations  bool        8-10
   includeTopicAuthorizedOperations    bool        8+
+  includeDeadLetters                  bool        9+ tag 10000 ignorable   # Flotilla's own, for its tools and links: "all" includes the built-in dead-letter topics
 
 response
   throttleTimeMs               int32        3+   ignorable

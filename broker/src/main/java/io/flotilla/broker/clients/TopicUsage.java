@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -97,6 +98,17 @@ public final class TopicUsage {
                         .sorted(Comparator.comparingLong(client -> -client.bytes()))
                         .toList())
                 .build();
+    }
+
+    /** Whether an open connection has fetched one of the topics. Share consumers and Flotilla's tools do not count. */
+    public CompletableFuture<Boolean> hasConnectedFetcher(Set<UUID> topicIds) {
+        return CompletableFuture.supplyAsync(
+                () -> open.entrySet().stream()
+                        .filter(each -> each.getValue().isConnected())
+                        .flatMap(each ->
+                                topicIds.stream().map(id -> each.getKey().find(id, false)))
+                        .anyMatch(counters -> counters != null && counters.positionsKey != null),
+                serial);
     }
 
     private Map<TopicClient, UsageCounters> collect(UUID topicId) {

@@ -30,6 +30,7 @@ import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterRestoreRecord;
@@ -231,7 +232,8 @@ final class TopicCreation {
         }
         String form = TopicNames.metricForm(name);
         String other = state.namesByMetricForm.get(form);
-        if (other != null || created.containsKey(form)) {
+        // Any two group ids must get their built-in dead-letter topics.
+        if ((other != null || created.containsKey(form)) && !BuiltInDeadLetterTopic.includes(name)) {
             throw new Refusal(
                     ErrorCode.INVALID_TOPIC_EXCEPTION,
                     "Topic '%s' and topic '%s' would differ in '.' and '_' only, which metrics cannot tell apart"

@@ -171,7 +171,9 @@ final class TopicDeletion {
     }
 
     private void checkDeletable(TopicInfo topic, boolean recopied) {
-        require(Operation.DELETE, topic.name());
+        // DELETE on a built-in dead-letter topic is only a redrive's right to trim it.
+        String source = BuiltInDeadLetterTopic.sourceOrSelf(topic.name());
+        require(Operation.DELETE, source);
         // The source still has the schemas of a mirror.
         MirrorTopic mirror = state.mirrors.topic(topic.id());
         if (SchemasTopic.isReserved(topic, state.featureSupport.values())
@@ -179,6 +181,11 @@ final class TopicDeletion {
                 && (mirror == null || !mirror.stage().copies())) {
             throw new Refusal(ErrorCode.POLICY_VIOLATION, SchemasTopic.RESERVED + ", and cannot be deleted");
         }
+        checkUnprotected(topic);
+        checkUnprotected(state.topicsByName.getOrDefault(source, topic));
+    }
+
+    private static void checkUnprotected(TopicInfo topic) {
         if (DeletionProtection.isOn(topic.configs())) {
             throw new Refusal(ErrorCode.POLICY_VIOLATION, DeletionProtection.refusal(topic.name()));
         }

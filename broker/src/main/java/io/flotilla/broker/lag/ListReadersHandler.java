@@ -2,6 +2,7 @@ package io.flotilla.broker.lag;
 
 import io.flotilla.broker.clients.Application;
 import io.flotilla.broker.clients.FetchPositions;
+import io.flotilla.broker.clients.TopicUsage;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Futures;
@@ -23,9 +24,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** ListReaders, between brokers: where the groups that this broker coordinates stand in partitions whose records are about to expire, or where the readers without a group stand. */
 public final class ListReadersHandler implements Handler<ListReadersRequest, ListReadersResponse> {
@@ -36,11 +39,13 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
     private static final int MAX_READERS = 20_000;
 
     private final CommitReader reader;
+    private final TopicUsage usage;
     private final FetchPositions fetches;
     private final Clock clock;
 
-    public ListReadersHandler(CommitReader reader, FetchPositions fetches, Clock clock) {
-        this.fetches = fetches;
+    public ListReadersHandler(CommitReader reader, TopicUsage usage, Clock clock) {
+        this.usage = usage;
+        this.fetches = usage.positions();
         this.reader = reader;
         this.clock = clock;
     }
@@ -65,17 +70,32 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
             return dueOffset != null
                     && (holders.contains(commit.group()) || commit.position().offset() < dueOffset);
         };
+        Scope scope = request.wantsUncommitted() ? Scope.SUBSCRIBED_TOPICS : Scope.COMMITS;
         return reader.list()
-                .thenCompose(groups -> reader.read(holdersAndActive(groups, holders), Scope.COMMITS, commits -> {
+                .thenCompose(groups -> reader.read(holdersAndActive(groups, holders), scope, commits -> {
                     commits.stream()
                             .filter(matters)
                             .limit(MAX_READERS - readers.size())
                             .forEachOrdered(commit -> readers.add(describe(commit)));
                     return Futures.done();
                 }))
-                .thenApply(
-                        done -> ListReadersResponse.builder().readers(readers).build())
+                .thenCompose(done ->
+                        request.wantsUncommitted() ? hasGroupless(request) : CompletableFuture.completedFuture(false))
+                .thenApply(groupless -> ListReadersResponse.builder()
+                        .readers(readers)
+                        .hasGroupless(groupless)
+                        .build())
                 .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    /** A person who has looked at a topic and left is no reader. */
+    private CompletableFuture<Boolean> hasGroupless(ListReadersRequest request) {
+        Set<UUID> topics = request.partitions().stream()
+                .map(ListReadersRequest.Partition::topicId)
+                .collect(Collectors.toSet());
+        boolean regular = GrouplessReader.merge(fetches.fetchers()).stream()
+                .anyMatch(each -> each.regular() && topics.contains(each.topicId()));
+        return regular ? CompletableFuture.completedFuture(true) : usage.hasConnectedFetcher(topics);
     }
 
     private ListReadersResponse listFetchers(ListReadersRequest request) {

@@ -117,7 +117,8 @@ public final class ReaderSurvey implements PartitionReaders {
                                 each.dueOffset()))
                         .toList(),
                 false,
-                List.of());
+                List.of(),
+                false);
         List<Integer> alive =
                 view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
         Futures.then(

@@ -12,8 +12,11 @@ import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,9 @@ public final class RecordDeletion {
     private final Clock clock;
     private final ServingRules rules;
     private final BoundedHold groupHold;
+
+    /** Each gives the first offset that waits for its dead letter in one share group, or {@link Long#MAX_VALUE}. */
+    private final List<LongSupplier> letterHolds = new ArrayList<>();
 
     /** Retention waits for the positions of groups. */
     private boolean asking;
@@ -69,6 +75,21 @@ public final class RecordDeletion {
         return replica.tableHold;
     }
 
+    /**
+     * Makes retention wait for a share group's unwritten dead letters, within the bounds of {@link RetentionHold}.
+     *
+     * @param firstWaiting gives the first offset that waits for its letter, or {@link Long#MAX_VALUE}
+     * @return what ends the hold
+     */
+    public Runnable holdForLetters(LongSupplier firstWaiting) {
+        letterHolds.add(firstWaiting);
+        return () -> letterHolds.remove(firstWaiting);
+    }
+
+    private long firstWaitingForLetter() {
+        return letterHolds.stream().mapToLong(LongSupplier::getAsLong).min().orElse(Long.MAX_VALUE);
+    }
+
     /** Closes the active segment once retention wants its first records gone. Every replica does this for its own segments. */
     void rollExpired(long nowMs) {
         TopicConfig config = replica.config();
@@ -93,7 +114,7 @@ public final class RecordDeletion {
         long dueOffset = isHeld() ? expiredBelow() : 0;
         RetentionHold hold = replica.config().hold();
         replica.tableHold.limitRetention(dueOffset);
-        if (hold.isOn()) {
+        if (isHeldByGroups()) {
             groupHold.measure(dueOffset, hold.maxMs());
         } else {
             groupHold.reset();
@@ -101,7 +122,11 @@ public final class RecordDeletion {
     }
 
     private boolean isHeld() {
-        return replica.config().iceberg().isOn() || replica.config().hold().isOn();
+        return replica.config().iceberg().isOn() || isHeldByGroups();
+    }
+
+    private boolean isHeldByGroups() {
+        return replica.config().hold().isOn() || firstWaitingForLetter() < Long.MAX_VALUE;
     }
 
     /** When {@link #rollExpired} or {@link #enforceRetention} has something to do next, local retention aside. */
@@ -155,8 +180,7 @@ public final class RecordDeletion {
         RetentionHold hold = replica.config().hold();
         long slowest = hold.groups().stream()
                 .mapToLong(group -> positions.getOrDefault(group, rules.unknownHolderPosition()))
-                .min()
-                .orElse(Long.MAX_VALUE);
+                .reduce(firstWaitingForLetter(), Math::min);
         return groupHold.limit(expiredBelow(), slowest, hold.maxMs(), hold.maxBytes());
     }
 

@@ -38,6 +38,7 @@ final class DeadLetterMover {
     private final Runnable onChanged;
     private final Runnable onMovable;
     private final DeadRecords.Key series;
+    private final Runnable endRetentionHold;
 
     /** The letters that were refused alone, with the cause, in the order of their retries. Each holds a lock, which bounds them. */
     private final Map<DeadLetter, String> refused = new LinkedHashMap<>();
@@ -79,10 +80,20 @@ final class DeadLetterMover {
         this.onMovable = onMovable;
         this.series = new DeadRecords.Key(groupId, replica.topic());
         services.metrics().dead().opened(series);
+        this.endRetentionHold = replica.retention().holdForLetters(this::firstUndeliverable);
+    }
+
+    private long firstUndeliverable() {
+        return window.spans().stream()
+                .filter(span -> span.status().isUndeliverable())
+                .mapToLong(Span::first)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
     }
 
     void close() {
         services.metrics().dead().closed(series);
+        endRetentionHold.run();
     }
 
     /** Decides about the records that wait, once the metadata is current: a stale topic or delivery limit would lose them. */
@@ -121,7 +132,8 @@ final class DeadLetterMover {
         if (!atLimit.isEmpty() || letters.size() < due.size()) {
             onChanged.run();
         }
-        String topic = named.orElseGet(() -> new BuiltInDeadLetterTopic(replica.topic(), groupId).name());
+        String topic = named.orElseGet(
+                () -> BuiltInDeadLetterTopic.of(replica.topic(), groupId).name());
         boolean copy = named.isEmpty() || config.deadLetterCopiesRecord();
         Futures.then(
                 services.deadLetters().write(groupId, replica, letters, topic, copy),
@@ -228,7 +240,7 @@ final class DeadLetterMover {
         writing = false;
         backingOff = true;
         failures = Math.min(failures + 1, FAILURES_UNTIL_BLOCKED);
-        lastFailure = warn(problem);
+        lastFailure = failures < FAILURES_UNTIL_BLOCKED ? problem : warn(problem);
     }
 
     private String warn(String problem) {

@@ -36,7 +36,7 @@ class ControllerClientTest {
     private final CompletableFuture<SortedMap<Integer, ListReadersResponse>> all = client.askAll(
             List.of(2, 3),
             ApiKey.LIST_READERS,
-            new ListReadersRequest(List.of(), List.of(), false, List.of()),
+            new ListReadersRequest(List.of(), List.of(), false, List.of(), false),
             TIMEOUT_MS);
 
     @Test

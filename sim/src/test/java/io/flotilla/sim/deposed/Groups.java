@@ -150,7 +150,8 @@ final class Groups implements Subject {
                                 List.of(READER),
                                 List.of(new ListReadersRequest.Partition(inputId, 0, 0)),
                                 false,
-                                List.of()),
+                                List.of(),
+                                false),
                         response -> response.readers().stream()
                                 .map(ListReadersResponse.Reader::offset)
                                 .toList(),

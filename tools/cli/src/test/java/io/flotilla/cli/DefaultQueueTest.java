@@ -3,14 +3,20 @@ package io.flotilla.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.TeamCluster.Run;
+import io.flotilla.client.Position;
+import io.flotilla.client.admin.Trim;
+import io.flotilla.client.topics.TopicDeletion;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.testing.Await;
 import io.flotilla.wire.message.DescribeTopicRulesRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -47,6 +53,7 @@ class DefaultQueueTest {
     private static TeamCluster cluster;
 
     private String name = "";
+    private String group = "";
     private String worker = "";
 
     @BeforeAll
@@ -69,6 +76,7 @@ class DefaultQueueTest {
     @BeforeEach
     void createQueue(TestInfo test) {
         name = "billing." + test.getTestMethod().orElseThrow().getName();
+        group = name;
         worker = cluster.newMember();
         succeeds("billing", "topic create @ -p 1 -c max.message.bytes=" + 2 * LARGE_BYTES);
         succeeds("billing", "group seek @ --create share --topic @ --to-start");
@@ -112,12 +120,162 @@ class DefaultQueueTest {
     }
 
     @Test
+    void deletingTheLettersTopicNeedsWhatDeletingItsSourceNeeds() throws Exception {
+        fail("job");
+        succeeds("admin", "acl create --user " + worker + " --operation READ --group @.flotilla-redrive");
+        String delete = "topic delete " + KEPT + " --force --yes";
+
+        assertThat(run(worker, delete).text()).contains("DELETE").doesNotContain("Deleted");
+        succeeds("admin", "topic alter @ -c deletion.protection=true");
+        assertThat(run("billing", delete).text()).contains("'" + name + "' is protected");
+
+        succeeds(worker, "topic trim " + KEPT + " --all --yes");
+        succeeds("admin", "topic alter @ -c deletion.protection=false --yes");
+        succeeds("billing", delete);
+    }
+
+    @Test
+    void previewsSayWhatBecomesOfTheLetters() throws Exception {
+        fail("job");
+        String kept = "Share group %s keeps 1 failed job of topic %1$s. ".formatted(name);
+
+        try (var client = cluster.connect("billing")) {
+            assertThat(TopicDeletion.preview(client, List.of(name)).details())
+                    .contains(kept + "Deleting the topic deletes them too.");
+            Trim trim = Trim.plan(client, new Topics(client).partitions(name, List.of()), new Position.End());
+            assertThat(trim.preview(Clock.systemUTC()).notes())
+                    .anyMatch(note -> note.startsWith(kept + "The trim leaves"));
+        }
+    }
+
+    @Test
+    void groupsWithLongOrSimilarIdsKeepTheirJobs() throws Exception {
+        produce("job");
+        succeeds("admin", "acl create --user " + worker + " --operation READ --prefixed --group @");
+        List<String> suffixes = List.of("g".repeat(245), "я".repeat(44), "a_b", "a.5fb");
+        for (String suffix : suffixes) {
+            group = name + suffix;
+            succeeds("billing", "group seek " + group + " --create share --topic @ --to-start");
+            work(DELIVERY_LIMIT, any -> AcknowledgeType.RELEASE);
+            awaitDead(1);
+        }
+
+        for (String suffix : suffixes) {
+            assertThat(succeeds("billing", "group redrive @" + suffix + " --yes --allow-duplicates"))
+                    .contains("Sent 1 job")
+                    .doesNotContain("stay in");
+        }
+    }
+
+    @Test
+    void aRedriveFailsWhileLettersRemainThatItsUserCannotSee() throws Exception {
+        fail("job");
+        String other = cluster.newMember();
+        succeeds("admin", "acl create --user " + other + " --operation ALL --prefixed --group @");
+        String redrive = "group redrive @ --yes";
+
+        Run refused = run(other, redrive);
+
+        assertThat(refused.code()).isOne();
+        assertThat(refused.text()).contains("dead letters remain").doesNotContain(name);
+        succeeds("billing", redrive);
+        assertThat(succeeds(other, redrive)).contains("no dead letters");
+    }
+
+    @Test
+    void aRedriveRepeatsNoRecordForAGroupWithoutOffsets() throws Exception {
+        // The brokers do not count the fetches of this client id, so only the subscription shows the reader.
+        refusesWhileReading("flotilla-subscriber", reader -> reader.subscribe(List.of(name)));
+    }
+
+    @Test
+    void aRedriveRepeatsNoRecordForAReaderWithoutAGroup() throws Exception {
+        refusesWhileReading("job", reader -> reader.assign(List.of(new TopicPartition(name, 0))));
+    }
+
+    private void refusesWhileReading(String clientId, Consumer<KafkaConsumer<String, String>> start) throws Exception {
+        fail("job");
+        Map<String, Object> config = cluster.clientProperties("admin");
+        config.putAll(Map.of(
+                "client.id",
+                clientId,
+                "group.id",
+                "uncommitted",
+                "enable.auto.commit",
+                false,
+                "auto.offset.reset",
+                "earliest"));
+        try (var reader = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            start.accept(reader);
+            Await.until("the reader gets the job", () -> !reader.poll(Duration.ofMillis(100))
+                    .isEmpty());
+
+            assertThat(run("billing", "group redrive @ --yes").text())
+                    .contains("--allow-duplicates")
+                    .doesNotContain("Sent");
+            assertThat(run("admin", "group redrive @ --yes").text())
+                    .contains("--allow-duplicates")
+                    .doesNotContain("Sent");
+        }
+
+        Await.until(
+                "the reader no longer counts",
+                () -> run("billing", "group redrive @ --yes").code() == 0);
+    }
+
+    @Test
+    void retentionWaitsForAJobWhoseLetterWaits() throws Exception {
+        blockALetter();
+        succeeds("billing", "topic create @.control -p 1");
+        succeeds("billing", "produce @.control");
+        succeeds("billing", "topic alter @ -c retention.ms=1 --yes");
+        for (int round = 0; round < 2; round++) {
+            succeeds("billing", "topic alter @.control -c retention.ms=1 --yes");
+            Await.until("retention has run", () -> succeeds("billing", "consume @.control --from-beginning --until-end")
+                    .isEmpty());
+            succeeds("billing", "produce @.control");
+        }
+
+        succeeds("admin", "topic alter " + KEPT + " -c max.message.bytes=" + 2 * LARGE_BYTES);
+
+        awaitDead(2);
+        Await.until("retention goes on", () -> succeeds("billing", "consume @ --from-beginning --until-end")
+                .isEmpty());
+        assertThat(succeeds("billing", "consume " + KEPT + " --from-beginning --until-end")
+                        .length())
+                .isGreaterThan(LARGE_BYTES);
+    }
+
+    @Test
+    void aJobThatIsDeletedBeforeItsLetterIsNotCountedAsKept() throws Exception {
+        blockALetter();
+
+        succeeds("billing", "topic trim @ --all --yes");
+
+        Await.until("the queue goes on", () -> !succeeds("billing", "group describe @")
+                .contains("max.message.bytes"));
+        assertThat(run("admin", "cluster health").text()).contains("Share group " + name + " keeps 1 job ");
+        assertThat(succeeds("billing", "group redrive @ --yes")).contains("Sent 1 job");
+    }
+
+    /** Leaves one letter, and a job that waits for its letter. */
+    private void blockALetter() throws Exception {
+        fail("small");
+        succeeds("admin", "topic alter " + KEPT + " -c max.message.bytes=10000 --yes");
+        produce("x".repeat(LARGE_BYTES));
+        work(DELIVERY_LIMIT, any -> AcknowledgeType.RELEASE);
+        Await.until("the queue reports it", () -> succeeds("billing", "group describe @")
+                .contains("max.message.bytes"));
+    }
+
+    @Test
     void patternSubscribersGetNoLetters() throws Exception {
         fail("job");
         String pattern = ".*patternSubscribers.*";
+        assertThat(succeeds("admin", "topic list --internal")).contains(KEPT.replace("@", name));
         for (String protocol : List.of("classic", "consumer")) {
             Map<String, Object> config = cluster.clientProperties("admin");
-            config.putAll(Map.of("group.id", protocol, "group.protocol", protocol));
+            config.putAll(Map.of("group.id", protocol, "group.protocol", protocol, "exclude.internal.topics", false));
             try (var reader = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
                 if (protocol.equals("classic")) {
                     reader.subscribe(Pattern.compile(pattern));
@@ -206,7 +364,8 @@ class DefaultQueueTest {
 
     private void awaitDead(int letters) throws Exception {
         Predicate<String> counted = Pattern.compile("\"dead\": ?" + letters).asPredicate();
-        Await.until("the letters are written", () -> counted.test(succeeds(worker, "group describe @ --json")));
+        Await.until(
+                "the letters are written", () -> counted.test(succeeds(worker, "group describe " + group + " --json")));
     }
 
     private void produce(String... jobs) throws Exception {
@@ -222,7 +381,7 @@ class DefaultQueueTest {
     /** Returns the job of each delivery. */
     private List<String> work(int deliveries, Function<String, AcknowledgeType> outcome) throws Exception {
         Map<String, Object> config = cluster.clientProperties(worker);
-        config.putAll(Map.of("group.id", name, "share.acknowledgement.mode", "explicit", "fetch.max.wait.ms", 50));
+        config.putAll(Map.of("group.id", group, "share.acknowledgement.mode", "explicit", "fetch.max.wait.ms", 50));
         List<String> jobs = new ArrayList<>();
         try (var consumer = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(name));

@@ -436,7 +436,7 @@ class RedriveTest {
         succeeds("group seek billing --create consumer --topic @ --to-end");
         assertThat(succeeds("group redrive @")).contains("too: billing").doesNotContain("cannot see");
         ConsoleFixture.Visitor visitor = fixture.visitor(fixture.startConsole(Map.of()));
-        String warning = "Groups that you cannot see may read " + name;
+        String warning = "Groups that you cannot see, or readers without a group, may read " + name;
 
         // First the group is listed but not described, then not even listed.
         List<String> denials = List.of("--group billing", "--cluster");

@@ -60,6 +60,7 @@ final class TeamCluster implements AutoCloseable {
                         Map.entry("log.backup.enable", "true"),
                         Map.entry("remote.storage.upload.interval.ms", "1000"),
                         Map.entry("remote.storage.backup.interval.ms", "1000"),
+                        Map.entry("log.retention.check.interval.ms", "500"),
                         Map.entry("offsets.topic.num.partitions", "1"),
                         Map.entry("transaction.state.log.num.partitions", "1"),
                         Map.entry("share.coordinator.state.topic.num.partitions", "1"),

@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * name, {@code __dlq.TOPIC..GROUP}, is all that ties it to the two, so the form of the name must never change.
  *
  * @param source the topic that the jobs came from
+ * @param group the group's id, or the short form that {@link #of} gives an id that does not fit
  */
 @NullMarked
 public record BuiltInDeadLetterTopic(String source, String group) {
@@ -21,6 +24,39 @@ public record BuiltInDeadLetterTopic(String source, String group) {
 
     /** Precedes the two hex digits of a byte that a topic name cannot hold. */
     private static final char ESCAPE = '_';
+
+    private static final int MAX_NAME_LENGTH = 249;
+
+    private static final Pattern SHORT_FORM = Pattern.compile("~[0-9a-f]{32}\\z");
+
+    /**
+     * Returns the topic of a group. An id that does not fit is cut, and gets a tilde and its hash. So does one that looks like that
+     * result, so that no two groups share a topic. The name is still too long if the source leaves no room for the hash.
+     */
+    public static BuiltInDeadLetterTopic of(String source, String groupId) {
+        var topic = new BuiltInDeadLetterTopic(source, groupId);
+        if (topic.fits() && !SHORT_FORM.matcher(groupId).find()) {
+            return topic;
+        }
+        String hash = "~"
+                + UUID.nameUUIDFromBytes(groupId.getBytes(StandardCharsets.UTF_8))
+                        .toString()
+                        .replace("-", "");
+        int[] start = groupId.codePoints().limit(MAX_NAME_LENGTH).toArray();
+        int kept = start.length;
+        do {
+            topic = new BuiltInDeadLetterTopic(source, new String(start, 0, kept) + hash);
+        } while (!topic.fits() && kept-- > 0);
+        return topic;
+    }
+
+    public boolean isOf(String groupId) {
+        return equals(of(source, groupId));
+    }
+
+    private boolean fits() {
+        return name().length() <= MAX_NAME_LENGTH;
+    }
 
     /** Returns nothing for the name of any other topic. */
     public static Optional<BuiltInDeadLetterTopic> parse(String name) {

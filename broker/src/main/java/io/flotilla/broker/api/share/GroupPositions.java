@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Asks every broker where the groups that it coordinates stand in some partitions. Thread-safe. */
 public record GroupPositions(ClusterView view, ControllerClient brokers) {
     /** @param complete whether every coordinator answered */
-    record Found(List<Reader> readers, boolean complete) {}
+    record Found(List<Reader> readers, boolean hasGroupless, boolean complete) {}
 
     /** Completes on any thread within {@code timeoutMs}, and never fails. */
     CompletableFuture<Found> ask(ListReadersRequest request, long timeoutMs) {
@@ -33,6 +33,7 @@ public record GroupPositions(ClusterView view, ControllerClient brokers) {
                             answers.stream()
                                     .flatMap(answer -> answer.readers().stream())
                                     .toList(),
+                            answers.stream().anyMatch(ListReadersResponse::hasGroupless),
                             answers.size() == alive.size() && allCoordinatorsLead());
                 });
     }

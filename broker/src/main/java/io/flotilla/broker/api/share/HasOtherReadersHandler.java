@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** HasOtherReaders (32065), for a redrive by a user who may not list every group. The answer names no group. */
+/** HasOtherReaders (32065), for a redrive: finds the readers that its user cannot list. The answer names none. */
 public final class HasOtherReadersHandler implements Handler<HasOtherReadersRequest, HasOtherReadersResponse> {
     private static final long TIMEOUT_MS = 5_000;
 
@@ -42,10 +42,16 @@ public final class HasOtherReadersHandler implements Handler<HasOtherReadersRequ
                 .mapToObj(partition -> new ListReadersRequest.Partition(topic.id(), partition, Long.MAX_VALUE))
                 .toList();
         return positions
-                .ask(ListReadersRequest.builder().partitions(everywhere).build(), TIMEOUT_MS)
+                .ask(
+                        ListReadersRequest.builder()
+                                .partitions(everywhere)
+                                .wantsUncommitted(true)
+                                .build(),
+                        TIMEOUT_MS)
                 .thenApply(found -> {
-                    boolean other = found.readers().stream()
-                            .anyMatch(reader -> !reader.groupId().equals(request.groupId()));
+                    boolean other = found.hasGroupless()
+                            || found.readers().stream()
+                                    .anyMatch(reader -> !reader.groupId().equals(request.groupId()));
                     return other || found.complete()
                             ? new HasOtherReadersResponse(ErrorCode.NONE.code(), other)
                             : error(context, request, ErrorCode.COORDINATOR_NOT_AVAILABLE, "");

@@ -46,10 +46,23 @@ public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueues
         });
         return keptLetters
                 .count(topic -> isVisible(context.permissions(), topic.group(), topic.source()))
-                .thenApply(kept -> ListBlockedQueuesResponse.builder()
-                        .queues(queues)
-                        .kept(kept)
-                        .build());
+                .thenCombine(
+                        keepsHidden(context.permissions(), request.redriveOf()),
+                        (kept, hidden) -> ListBlockedQueuesResponse.builder()
+                                .keepsHidden(hidden)
+                                .queues(queues)
+                                .kept(kept)
+                                .build());
+    }
+
+    private CompletableFuture<Boolean> keepsHidden(Permissions permissions, String groupId) {
+        if (groupId.isEmpty() || !permissions.has(Operation.DESCRIBE_CONFIGS, ResourceType.GROUP, groupId)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return keptLetters
+                .count(topic ->
+                        topic.isOf(groupId) && !permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                .thenApply(kept -> !kept.isEmpty());
     }
 
     /** DESCRIBE on the cluster already shows every group (ListGroups) and every partition (DescribeReplicas). */

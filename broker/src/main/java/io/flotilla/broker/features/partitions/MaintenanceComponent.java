@@ -49,7 +49,7 @@ public final class MaintenanceComponent implements Component {
         EventLoop loop = parts.metadataLoop();
         Replicas replicas = parts.replicas();
         Metrics metrics = parts.metrics();
-        this.listReaders = new ListReadersHandler(commits, parts.usage().positions(), environment.clock());
+        this.listReaders = new ListReadersHandler(commits, parts.usage(), environment.clock());
         PartitionReaders readers =
                 new ReaderSurvey(parts.view(), parts.controller(), loop, environment.clock(), expired);
         this.retention = PeriodicTask.every(

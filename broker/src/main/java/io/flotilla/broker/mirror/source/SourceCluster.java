@@ -105,7 +105,8 @@ public final class SourceCluster {
     }
 
     static MetadataRequest metadataRequest(@Nullable Collection<String> topics) {
-        MetadataRequest.Builder request = MetadataRequest.builder().allowAutoTopicCreation(false);
+        MetadataRequest.Builder request =
+                MetadataRequest.builder().allowAutoTopicCreation(false).includeDeadLetters(topics == null);
         return request.topics(
                         topics == null
                                 ? null

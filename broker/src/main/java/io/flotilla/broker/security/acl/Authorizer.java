@@ -94,7 +94,7 @@ public final class Authorizer {
 
     /**
      * A built-in dead-letter topic holds its source's records and names its group, so their ACLs decide instead of its own. Only brokers
-     * write to it, and whoever may move the redrive's position past letters may also delete them.
+     * write to it, and whoever may move the redrive's position past letters may also trim them.
      */
     private Decision decide(Requester requester, Operation operation, BuiltInDeadLetterTopic topic) {
         if (operation == Operation.WRITE || operation == Operation.CREATE) {

@@ -38,6 +38,8 @@ final class DeadLetterBatch implements AutoCloseable {
     private final boolean compacted;
     private final long nowMs;
     private boolean full;
+    private boolean omitsGone;
+    private int omitted;
 
     /** The share partition that gave up on the records. */
     record Origin(String groupId, String topic, UUID topicId, int partition) {}
@@ -58,10 +60,19 @@ final class DeadLetterBatch implements AutoCloseable {
         this.nowMs = nowMs;
     }
 
+    /** From now on, leaves out the letters whose records are gone. */
+    void omitGone() {
+        omitsGone = true;
+    }
+
     /** Adds the letters below an offset, whose records are gone or unreadable. */
     void addBelow(long offset) {
         while (isNextBelow(offset)) {
-            add(null);
+            if (omitsGone) {
+                omitted++;
+            } else {
+                add(null);
+            }
         }
     }
 
@@ -190,9 +201,13 @@ final class DeadLetterBatch implements AutoCloseable {
                                 : "Offset delivery count exceeded the threshold."));
     }
 
-    /** Returns how many letters it holds. */
+    /** Returns how many letters it holds or has left out. */
     int count() {
-        return builder.recordCount();
+        return builder.recordCount() + omitted;
+    }
+
+    int omitted() {
+        return omitted;
     }
 
     /** Returns the batch in a plain array, which need not be released: a peer link does that, but a local handler does not. */

@@ -6,6 +6,7 @@ import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -30,9 +31,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Produces dead letters as the broker, to the topics that {@link DeadLetterTopics} allows. Thread-safe. */
 public final class DeadLetterProducer implements DeadLetterWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterProducer.class);
     private static final int READ_BYTES = 1 << 20;
     private static final int TIMEOUT_MS = 5_000;
 
@@ -47,6 +51,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
     private final TopicCreator creator;
     private final Channel channel;
     private final Clock clock;
+    private final LogThrottle logThrottle;
     private final long maxHeapBytes;
     private final AtomicLong unansweredBytes = new AtomicLong();
 
@@ -69,6 +74,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         this.creator = creator;
         this.channel = channel;
         this.clock = clock;
+        this.logThrottle = new LogThrottle(clock);
         this.maxHeapBytes = heapBytes / HEAP_PARTS;
     }
 
@@ -106,16 +112,33 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         long start = source.logStartOffset();
         CompletableFuture<ByteBuf> originals =
                 first < start ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER) : read(source, first, copy);
+        // Health counts every letter of a built-in topic as a job that a redrive can return.
+        boolean omitsGone = BuiltInDeadLetterTopic.includes(topic)
+                && (first < start || source.config().compact());
         Function<ByteBuf, CompletionStage<Integer>> send = records -> {
             try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, compacted, clock.millis())) {
                 if (unansweredBytes.get() > maxHeapBytes) {
                     return failure("earlier dead letters still wait for their topics");
                 }
+                if (omitsGone) {
+                    batch.omitGone();
+                }
                 batch.addBelow(start);
                 batch.addFrom(records, copy, maxHeapBytes);
                 // The read is empty if compaction has removed the record and all after it.
                 batch.addBelow(first + 1);
-                return produceCounted(partition, batch.build(), batch.count());
+                if (batch.omitted() > 0) {
+                    logThrottle.log(
+                            LOG.atWarn(),
+                            "{}: share group {} cannot keep {} failed jobs from offset {} on, because their records were deleted",
+                            source.name(),
+                            groupId,
+                            batch.omitted(),
+                            first);
+                }
+                return batch.omitted() == batch.count()
+                        ? CompletableFuture.completedFuture(batch.count())
+                        : produceCounted(partition, batch.build(), batch.count());
             } catch (InvalidBatchException e) {
                 throw new LetterRefusedException("its record cannot be read: " + e.getMessage());
             } finally {
@@ -155,7 +178,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
     private CompletionStage<Integer> createBuiltIn(String topic) {
         return TopicNames.problem(topic) == null
                 ? create(TopicCreator.withDefaults(topic))
-                : failure("the names of the group and its topic are too long together; name a dead-letter topic");
+                : failure("the name of the jobs' topic is too long; name a dead-letter topic");
     }
 
     private CompletionStage<Integer> createNamed(String topic, ConfigLayers layers) {

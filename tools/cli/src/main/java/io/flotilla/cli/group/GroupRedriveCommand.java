@@ -89,7 +89,7 @@ final class GroupRedriveCommand implements Runnable {
             }
             advance(redrive);
             print(redrive, options);
-            redrive.requireNoneLost();
+            redrive.requireNoneLeftBehind();
         } finally {
             done.countDown();
             if (!stopping) {
@@ -143,7 +143,7 @@ final class GroupRedriveCommand implements Runnable {
                     "unverified", redrive.total().unverified(),
                     "topics", listing.rows(),
                     "cautions", redrive.cautions())));
-        } else if (listing.rows().isEmpty() && redrive.isDone()) {
+        } else if (listing.rows().isEmpty() && redrive.isDone() && !redrive.leavesHiddenLetters()) {
             out.println("Group " + id + " has no dead letters to send.");
         } else {
             listing.print(out, false);

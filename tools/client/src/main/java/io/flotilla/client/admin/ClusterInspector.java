@@ -47,8 +47,11 @@ public final class ClusterInspector {
     private static final byte TOPIC_RESOURCE = 2;
     private static final DescribeClusterRequest ALL_BROKERS =
             DescribeClusterRequest.builder().includeFencedBrokers(true).build();
-    private static final MetadataRequest ALL_TOPICS =
-            MetadataRequest.builder().topics(null).allowAutoTopicCreation(false).build();
+    private static final MetadataRequest ALL_TOPICS = MetadataRequest.builder()
+            .topics(null)
+            .includeDeadLetters(true)
+            .allowAutoTopicCreation(false)
+            .build();
 
     private final KafkaClient client;
     private final boolean brief;

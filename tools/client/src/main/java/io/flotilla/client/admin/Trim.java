@@ -7,6 +7,7 @@ import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
+import io.flotilla.client.topics.FailedJobs;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.frame.ErrorCode;
@@ -16,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -70,6 +72,10 @@ public final class Trim {
         Preview preview = Preview.of("The trim deletes about %s of %s records in %s."
                         .formatted(Amounts.number(deleted), Amounts.number(total), where))
                 .withTime(before, clock);
+        for (FailedJobs jobs : FailedJobs.of(client, Set.of(steps.firstKey().topic()))) {
+            preview = preview.withNote(jobs.describe() + ". The trim leaves their copies in "
+                    + jobs.topic().name() + ".");
+        }
         return deleted < total ? preview : preview.withAlarm("The trim empties " + where + ".");
     }
 

@@ -320,6 +320,7 @@ public final class KafkaClient implements AutoCloseable {
         MetadataResponse response = call(
                 MetadataRequest.builder()
                         .topics(asked)
+                        .includeDeadLetters(asked == null)
                         .allowAutoTopicCreation(create)
                         .build(),
                 MetadataResponse.class);

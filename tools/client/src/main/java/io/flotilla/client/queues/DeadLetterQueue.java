@@ -10,6 +10,7 @@ import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.ShareOffsets;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
+import io.flotilla.wire.message.ListBlockedQueuesRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RedriveGroups;
 import java.util.List;
@@ -61,7 +62,7 @@ public record DeadLetterQueue(String group, List<String> topics, boolean readsCo
                 .list().stream()
                         .map(MetadataResponse.Topic::name)
                         .filter(name -> BuiltInDeadLetterTopic.parse(name)
-                                .filter(topic -> topic.group().equals(group))
+                                .filter(topic -> topic.isOf(group))
                                 .isPresent())
                         .toList();
     }
@@ -81,6 +82,15 @@ public record DeadLetterQueue(String group, List<String> topics, boolean readsCo
             }
             throw e;
         }
+    }
+
+    /** Whether the group has unsent letters in built-in topics that the user may not describe. Warns of brokers that do not answer. */
+    boolean hasHiddenLetters(KafkaClient client) {
+        var request = ListBlockedQueuesRequest.builder().redriveOf(group).build();
+        return client.brokers()
+                .askAll(probe -> probe.ask(request).keepsHidden())
+                .orWarn("the search for further dead letters")
+                .containsValue(true);
     }
 
     /** The id of the consumer group that stores the progress of redrives, and their transactional id. */

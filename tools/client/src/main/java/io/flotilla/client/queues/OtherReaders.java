@@ -11,11 +11,11 @@ import io.flotilla.wire.message.HasOtherReadersResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out whether other groups would get the jobs that a redrive writes to a topic. */
+/** Finds out whether other readers would get the jobs that a redrive writes to a topic. */
 final class OtherReaders {
     private OtherReaders() {}
 
-    /** Returns a sentence without its period, or nothing if no other group reads the topic. Names only groups that the user may describe. */
+    /** Returns a sentence without its period, or nothing if nobody else reads the topic. Names only groups that the user may describe. */
     static Optional<String> of(KafkaClient client, String group, String topic) {
         Groups groups = new Groups(client);
         Groups.Readers readers = groups.readers(new Topics(client).describe(topic));
@@ -27,24 +27,26 @@ final class OtherReaders {
             return Optional.of(
                     "Other groups read " + topic + " and would get these jobs too: " + String.join(", ", others));
         }
-        if ((readers.sawAll() && groups.listsAll()) || hasNoOther(client, group, topic)) {
+        if (hasNoOther(client, group, topic).orElseGet(() -> readers.sawAll() && groups.listsAll())) {
             return Optional.empty();
         }
-        return Optional.of("Groups that you cannot see may read " + topic + ", and would get these jobs too");
+        return Optional.of("Groups that you cannot see, or readers without a group, may read " + topic
+                + ", and would get these jobs too");
     }
 
-    private static boolean hasNoOther(KafkaClient client, String group, String topic) {
+    /** Returns nothing if the brokers cannot tell. */
+    private static Optional<Boolean> hasNoOther(KafkaClient client, String group, String topic) {
         HasOtherReadersResponse response;
         try {
             response = client.call(new HasOtherReadersRequest(group, topic));
         } catch (ClientException e) {
             // An older release does not know the request.
-            return false;
+            return Optional.empty();
         }
         if (response.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
             // Without WRITE, the redrive cannot repeat anything, and its failure names the right.
-            return true;
+            return Optional.of(true);
         }
-        return response.errorCode() == ErrorCode.NONE.code() && !response.found();
+        return response.errorCode() == ErrorCode.NONE.code() ? Optional.of(!response.found()) : Optional.empty();
     }
 }

@@ -45,6 +45,9 @@ public final class Redrive implements AutoCloseable {
     private static final String DUPLICATES_ADVICE =
             "Send the jobs to another topic, or accept the duplicates with `flotilla group redrive --allow-duplicates`";
 
+    private static final String HIDDEN_LETTERS =
+            "dead letters remain that you may not see. A user with READ on all of the group's topics and DESCRIBE on the group can send them";
+
     /** Also bounds what a group that reads uncommitted records gets twice after an abort. */
     private static final int MAX_LETTERS_PER_TRANSACTION = 500;
 
@@ -65,6 +68,7 @@ public final class Redrive implements AutoCloseable {
     private @Nullable KeySample targetKeys;
 
     private final DeadLetterReader reader;
+    private final boolean leavesHiddenLetters;
     private final Map<String, RedriveTarget> targets = new TreeMap<>();
     private final Map<String, Boolean> existing = new HashMap<>();
     private final RecentLetters recent = new RecentLetters();
@@ -124,6 +128,7 @@ public final class Redrive implements AutoCloseable {
                 producer == null || queue.readsCommitted() ? null : new AbortedJobs(client, producer.producerId());
         this.reader = new DeadLetterReader(client, queue, producer != null);
         this.topicsRead = queue.topicsRead(client).orElse(null);
+        this.leavesHiddenLetters = queue.hasHiddenLetters(client);
         Map<TopicPartition, Long> sent = reader.positions();
         reader.lookBack(recent::add);
         deleteBelow(sent);
@@ -189,7 +194,9 @@ public final class Redrive implements AutoCloseable {
         return topicsRead == null
                 || topicsRead.contains(topic)
                 || topic.equals(options.target())
-                || letter.partition().topic().equals(new BuiltInDeadLetterTopic(topic, queue.group()).name());
+                || letter.partition()
+                        .topic()
+                        .equals(BuiltInDeadLetterTopic.of(topic, queue.group()).name());
     }
 
     private void sendWith(List<DeadLetter> letters, Originals originals, Map<TopicPartition, Long> positions) {
@@ -372,6 +379,9 @@ public final class Redrive implements AutoCloseable {
         if (deletionFailure != null) {
             cautions.add(deletionFailure);
         }
+        if (leavesHiddenLetters && options.dryRun()) {
+            cautions.add("The redrive will fail, because " + HIDDEN_LETTERS + ".");
+        }
         if (topicsRead == null) {
             cautions.add("Without DESCRIBE on the group, a redrive cannot check that it has read these topics.");
         }
@@ -401,13 +411,26 @@ public final class Redrive implements AutoCloseable {
                 .anyMatch(source -> source.getValue().sent() > 0 && repeatsRecordsOf(source.getKey()));
     }
 
-    /** Throws a {@link ClientException} if it has passed letters whose jobs no longer exist. */
-    public void requireNoneLost() {
-        if (!options.dryRun() && total().gone() > 0) {
-            throw ClientException.fatal("the redrive sent " + Amounts.count(total().sent(), "job")
-                    + ", but could not return " + Amounts.count(total().gone(), "job")
-                    + " with neither an original nor a copy. Set the group's errors.deadletterqueue.copy.record.enable=true"
-                    + " to keep future ones");
+    /** Whether the group has letters that this user cannot see, and so cannot send. */
+    public boolean leavesHiddenLetters() {
+        return leavesHiddenLetters;
+    }
+
+    /** Throws a {@link ClientException} if it has passed letters whose jobs no longer exist, or is done but for hidden letters. */
+    public void requireNoneLeftBehind() {
+        if (options.dryRun()) {
+            return;
+        }
+        String sentBut = "the redrive sent " + Amounts.count(total().sent(), "job") + ", but ";
+        if (total().gone() > 0) {
+            String advice = queue.topics().stream().allMatch(BuiltInDeadLetterTopic::includes)
+                    ? ""
+                    : ". A named dead-letter topic gets copies if the group has errors.deadletterqueue.copy.record.enable=true";
+            throw ClientException.fatal(sentBut + "could not return " + Amounts.count(total().gone(), "job")
+                    + " with neither an original nor a copy" + advice);
+        }
+        if (leavesHiddenLetters && isDone()) {
+            throw ClientException.fatal(sentBut + HIDDEN_LETTERS);
         }
     }
 

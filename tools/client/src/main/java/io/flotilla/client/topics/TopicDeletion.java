@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Previews the deletion of topics. It waits for no leader. */
@@ -33,6 +34,9 @@ public final class TopicDeletion {
                     .toList());
         }
         Preview preview = Preview.all(found.stream().map(TopicDeletion::loss).toList());
+        for (FailedJobs jobs : FailedJobs.of(client, Set.copyOf(names))) {
+            preview = preview.and(Preview.of(jobs.describe() + ". Deleting the topic deletes them too."));
+        }
         Map<String, String> owners =
                 StateTopics.owners(found.stream().map(TopicDetails::name).toList());
         for (String owner : owners.values().stream().distinct().toList()) {

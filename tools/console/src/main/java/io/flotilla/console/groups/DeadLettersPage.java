@@ -154,7 +154,7 @@ public final class DeadLettersPage {
             while (!redrive.isDone() && System.nanoTime() - start < limit.toNanos()) {
                 redrive.step();
             }
-            redrive.requireNoneLost();
+            redrive.requireNoneLeftBehind();
             List<String> targets = redrive.bySource().entrySet().stream()
                     .filter(source -> source.getValue().sent() > 0)
                     .map(source -> options.targetOf(source.getKey()))

@@ -155,6 +155,7 @@ public final class Rights {
     private List<MetadataResponse.Topic> topics(@Nullable List<MetadataRequest.Topic> asked) {
         MetadataRequest request = MetadataRequest.builder()
                 .topics(asked)
+                .includeDeadLetters(asked == null)
                 .allowAutoTopicCreation(false)
                 .includeTopicAuthorizedOperations(true)
                 .build();

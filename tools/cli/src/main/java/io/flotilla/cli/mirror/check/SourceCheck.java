@@ -78,6 +78,7 @@ public final class SourceCheck {
         client.retrying(() -> client.metadata(List.of(), false));
         MetadataRequest all = MetadataRequest.builder()
                 .topics(null)
+                .includeDeadLetters(true)
                 .allowAutoTopicCreation(false)
                 .includeTopicAuthorizedOperations(
                         SourceVersions.offers(versions, ApiKey.METADATA, SourceVersions.METADATA_WITH_RIGHTS))
