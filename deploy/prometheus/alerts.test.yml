@@ -56,7 +56,7 @@ tests:
       - {series: 'flotilla_iceberg_delayed{job="flotilla",instance="b1",topic="t"}', values: 1+0x40}
       - {series: 'flotilla_iceberg_gap_age_seconds{job="flotilla",instance="b1",topic="t"}', values: 0+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
-      - {series: 'flotilla_remote_credential_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
+      - {series: 'flotilla_remote_credential_renewal_timestamp_seconds{job="flotilla",instance="b1"}', values: 60+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 7+0x40}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
@@ -144,7 +144,7 @@ tests:
       - {series: 'flotilla_iceberg_delayed{job="flotilla",instance="b1",topic="t"}', values: 0+0x10 1 1 0+0x27}
       - {series: 'flotilla_iceberg_gap_age_seconds{job="flotilla",instance="b1",topic="t"}', values: 4000+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
-      - {series: 'flotilla_remote_credential_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_remote_credential_renewal_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 0+0x40}
     promql_expr_test:
       - expr: max_over_time(ALERTS{alertstate="firing"}[30m])

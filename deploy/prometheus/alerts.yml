@@ -324,10 +324,10 @@ groups:
           description: "Replace the certificate."
 
       - alert: FlotillaStoreCredentialExpires
-        expr: (flotilla_remote_credential_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        expr: (flotilla_remote_credential_renewal_timestamp_seconds > 0) < time()
         labels: {severity: warning}
         annotations:
-          summary: The object store's SAS expires within 14 days
+          summary: The object store's SAS expires soon
           description: "Give the brokers a new one, and restart them one at a time."
 
       - alert: FlotillaSeriesDropped

@@ -83,7 +83,7 @@ final class Credentials {
     @Nullable
     CredentialExpiry sasExpiry() {
         return Sas.expiry(get(sas))
-                .map(time -> new CredentialExpiry(sasName(), time))
+                .map(time -> new CredentialExpiry(sasName(), Sas.start(get(sas)).orElse(null), time))
                 .orElse(null);
     }
 

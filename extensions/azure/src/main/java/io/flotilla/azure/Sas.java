@@ -17,6 +17,9 @@ final class Sas {
     /** The ends of the signature and of its user delegation key. */
     private static final Pattern EXPIRY = Pattern.compile("(?:^|[?&])(?:se|ske)=([^&]+)");
 
+    /** Their starts, which are optional. */
+    private static final Pattern START = Pattern.compile("(?:^|[?&])(?:st|skt)=([^&]+)");
+
     private Sas() {}
 
     static boolean isWellFormed(String query) {
@@ -25,10 +28,19 @@ final class Sas {
 
     /** Empty if only a stored access policy has the expiry. */
     static Optional<Instant> expiry(String query) {
-        return EXPIRY.matcher(query)
+        return times(EXPIRY, query).min(Comparator.naturalOrder());
+    }
+
+    /** Empty if the query names no start. */
+    static Optional<Instant> start(String query) {
+        return times(START, query).max(Comparator.naturalOrder());
+    }
+
+    private static Stream<Instant> times(Pattern parameters, String query) {
+        return parameters
+                .matcher(query)
                 .results()
-                .flatMap(match -> parse(match.group(1).replaceAll("%3[aA]", ":").replaceAll("%2[bB]", "+")))
-                .min(Comparator.naturalOrder());
+                .flatMap(match -> parse(match.group(1).replaceAll("%3[aA]", ":").replaceAll("%2[bB]", "+")));
     }
 
     private static Stream<Instant> parse(String time) {

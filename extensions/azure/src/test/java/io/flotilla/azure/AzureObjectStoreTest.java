@@ -265,6 +265,15 @@ class AzureObjectStoreTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"st=2999-01-25, 2999-01-25T00:00:00Z", "st=2999-01-01&skt=2999-01-24, 2999-01-24T00:00:00Z", "sp=rwdl,"
+    })
+    void aSasStartsOnceItsSignatureAndItsDelegationKeyAreValid(String query, Instant start) throws IOException {
+        open(Map.of("AZURE_STORAGE_SAS_TOKEN", query + "&se=2999-01-31&sig=" + SECRET), PATIENT, page(""), OK);
+
+        assertThat(store.credentialExpiry().orElseThrow().start()).isEqualTo(start);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "AZURE_STORAGE_SAS_TOKEN, sig=own, false, sig=own",
         "AZURE_STORAGE_SAS_TOKEN, sig=own, true, sig=source",

@@ -15,12 +15,11 @@ record CredentialWatch(Supplier<Optional<CredentialExpiry>> expiry, LongSupplier
     static final long LOG_INTERVAL_MS = Duration.ofHours(12).toMillis();
 
     private static final Logger LOG = LoggerFactory.getLogger(CredentialWatch.class);
-    private static final Duration NOTICE = Duration.ofDays(14);
 
     Optional<BackupAlert> alert() {
         Instant now = Instant.ofEpochMilli(nowMs.getAsLong());
         return expiry.get()
-                .filter(end -> end.time().isBefore(now.plus(NOTICE)))
+                .filter(end -> end.renewalTime().isBefore(now))
                 .map(end -> new BackupAlert(
                         BackupAlert.Kind.STORE_CREDENTIAL_EXPIRING,
                         "",

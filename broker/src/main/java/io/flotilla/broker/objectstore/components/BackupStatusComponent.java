@@ -1,5 +1,8 @@
 package io.flotilla.broker.objectstore.components;
 
+import io.flotilla.log.remote.CredentialExpiry;
+import java.util.function.Function;
+import java.time.Instant;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.core.BrokerParts;
@@ -49,7 +52,12 @@ public final class BackupStatusComponent implements Component {
                 .gauge(
                         "flotilla_remote_credential_expiry_timestamp_seconds",
                         "When the object store's SAS expires; 0 if unknown")
-                .follow(this::credentialExpirySeconds);
+                .follow(() -> credentialSeconds(CredentialExpiry::time));
+        parts.metrics()
+                .gauge(
+                        "flotilla_remote_credential_renewal_timestamp_seconds",
+                        "When to renew the object store's SAS; 0 if unknown")
+                .follow(() -> credentialSeconds(CredentialExpiry::renewalTime));
     }
 
     @Override
@@ -90,10 +98,11 @@ public final class BackupStatusComponent implements Component {
         return state == null || partitions == null ? 0 : Math.max(state.behindMs(), partitions.backupLagMs()) / 1_000;
     }
 
-    private long credentialExpirySeconds() {
+    private long credentialSeconds(Function<CredentialExpiry, Instant> time) {
         return Optional.ofNullable(parts.environment().objectStore())
                 .flatMap(ObjectStore::credentialExpiry)
-                .map(expiry -> expiry.time().getEpochSecond())
+                .map(time)
+.map(Instant::getEpochSecond)
                 .orElse(0L);
     }
 

@@ -87,7 +87,7 @@ public final class OverlayStore implements ObjectStore {
     public Optional<CredentialExpiry> credentialExpiry() {
         return Stream.of(own, source)
                 .flatMap(store -> store.credentialExpiry().stream())
-                .min(Comparator.comparing(CredentialExpiry::time));
+                .min(Comparator.comparing(CredentialExpiry::renewalTime));
     }
 
     @Override
