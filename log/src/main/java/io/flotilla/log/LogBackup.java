@@ -4,7 +4,6 @@ import io.flotilla.log.fs.PinnedFiles;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Generation;
-import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
@@ -145,8 +144,7 @@ public final class LogBackup {
             ObjectStore.Content content = prepared;
             if (object.baseOffset() < eraseBelow) {
                 ErasedCopy erased = new ErasedCopy(prepared, eraseBelow);
-                object = erased.toObject(
-                        object.origin(), object.term(), ObjectName.erasedNonce((int) object.nonce(), eraseBelow));
+                object = erased.toObject();
                 content = erased;
             }
             List<EpochStart> epochs = prepared.epochs();

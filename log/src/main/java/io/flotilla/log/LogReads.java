@@ -7,6 +7,7 @@ import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.read.BatchSelection;
+import io.flotilla.log.read.DeletedRecords;
 import io.flotilla.log.read.FileRanges;
 import io.flotilla.log.read.FileRead;
 import io.flotilla.log.read.IndexLookup;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +117,39 @@ final class LogReads {
         // Of the last record, not what comes before the next one: that may be taken back while this waits for a file.
         long last = log.indexOf(Math.min(limitOffset, log.logEndOffset()) - 1);
         return read(new Wanted(log.indexOf(offset), last, maxBytes, atLeastOne, content));
+    }
+
+    CompletableFuture<ReadResult> withoutDeleted(ReadResult result) {
+        long start = log.logStartOffset();
+        if (result instanceof ReadResult.Batches read
+                && read.bytes().isReadable()
+                && start >= log.localStartOffset()
+                && read.firstIndex() < log.indexOf(start)) {
+            return removeBelow(
+                    start,
+                    read.bytes(),
+                    kept -> new ReadResult.Batches(
+                            kept, read.firstIndex(), read.lastIndex(), read.full(), read.aborted()));
+        } else if (result instanceof ReadResult.Tiered read && DeletedRecords.beginBelow(read.bytes(), start)) {
+            return removeBelow(
+                    start, read.bytes(), kept -> new ReadResult.Tiered(kept, read.aborted(), read.nextOffset()));
+        }
+        return CompletableFuture.completedFuture(result);
+    }
+
+    /** Off the loop, because the bytes may be in a file, and compressed. */
+    private CompletableFuture<ReadResult> removeBelow(
+            long start, ByteBuf batches, Function<ByteBuf, ReadResult> toResult) {
+        CompletableFuture<ReadResult> future = new CompletableFuture<>();
+        store.reads().execute(ReadKind.OLDER, () -> {
+            try {
+                ReadResult result = toResult.apply(DeletedRecords.remove(batches, start, store.allocator()));
+                loop.execute(() -> future.complete(result));
+            } catch (RuntimeException | OutOfMemoryError e) {
+                loop.execute(() -> future.complete(new ReadResult.Unavailable(e)));
+            }
+        });
+        return future;
     }
 
     /** A read as it was asked for; what it says about indexes holds also after a truncation. */

@@ -137,6 +137,11 @@ public final class PartitionLog extends LogView {
         return aborts.withAborted(offset, () -> fetchToSend(offset, limitOffset, maxBytes, atLeastOne));
     }
 
+    /** Takes the records below the log's start out of a read's result, whose bytes pass to the new one. Completes on the loop. */
+    public CompletableFuture<ReadResult> withoutDeleted(ReadResult result) {
+        return reads().withoutDeleted(result);
+    }
+
     /** The aborted transactions that overlap these offsets now. Reading them may block, so do that on another thread. */
     public AbortedSource abortedTransactions(long fromOffset, long toOffset) {
         return aborts.source(fromOffset, toOffset);

@@ -37,7 +37,7 @@ public final class ReplicaReads {
     }
 
     /**
-     * Reads committed batches for a consumer, starting with the one that holds {@code offset}. The bytes may stay in a file
+     * Reads committed batches for a consumer, starting with the one that holds {@code offset}, and without the records below the log's start. The bytes may stay in a file
      * ({@link io.flotilla.log.fs.FileBytes}). Completes on the loop, at once if the batches are in memory. Never waits for the object
      * store: below the local start the result is {@code Tiered}, {@code Downloading} or {@code StoreUnavailable}.
      *
@@ -46,7 +46,7 @@ public final class ReplicaReads {
     public CompletableFuture<ReadResult> read(long offset, int maxBytes, boolean atLeastOne) {
         replica.group.consumerFetched();
         long limitOffset = readableEnd();
-        return read(
+        return readForClient(
                 offset,
                 limitOffset,
                 maxBytes,
@@ -58,7 +58,7 @@ public final class ReplicaReads {
     public CompletableFuture<ReadResult> readStable(long offset, int maxBytes, boolean atLeastOne) {
         replica.group.consumerFetched();
         long limitOffset = replica.lastStableOffset();
-        return read(
+        return readForClient(
                 offset,
                 limitOffset,
                 maxBytes,
@@ -101,6 +101,16 @@ public final class ReplicaReads {
                 .thenCompose(result -> result instanceof ReadResult.Downloading downloading
                         ? downloading.done().thenComposeAsync(done -> readCopy(offset, limitOffset, maxBytes), loop)
                         : CompletableFuture.completedFuture(result));
+    }
+
+    private CompletableFuture<ReadResult> readForClient(
+            long offset,
+            long limitOffset,
+            int maxBytes,
+            boolean atLeastOne,
+            LongFunction<CompletableFuture<ReadResult>> local) {
+        CompletableFuture<ReadResult> read = read(offset, limitOffset, maxBytes, atLeastOne, local);
+        return log.logStartOffset() == 0 ? read : read.thenCompose(log::withoutDeleted);
     }
 
     private CompletableFuture<ReadResult> read(

@@ -38,6 +38,9 @@ final class ChunkReader {
     /** The replica's count of readable bytes when the last read began. */
     private long readableBytesAtRead;
 
+    /** The log's start when the last read began. */
+    private long startAtRead;
+
     /** Nobody has had the chunk yet, so it serves even if the log has grown since. */
     private boolean fresh;
 
@@ -69,7 +72,8 @@ final class ChunkReader {
     @Nullable
     Chunk get(long offset, long firstNew, Demand demand, boolean committedOnly) {
         usedSinceTick = true;
-        if (chunk != null && (readCommitted != committedOnly || !serves(chunk, offset, firstNew, demand))) {
+        if (chunk != null
+                && (readCommitted != committedOnly || isTrimmed(chunk) || !serves(chunk, offset, firstNew, demand))) {
             drop();
         }
         if (chunk == null && !reading && failure == null) {
@@ -101,6 +105,11 @@ final class ChunkReader {
         return failure == ErrorCode.NONE ? Acquired.Later.WAITING : new Acquired.Failed(failure);
     }
 
+    /** Whether the chunk may hold records that were deleted since its read. */
+    private boolean isTrimmed(Chunk candidate) {
+        return replica.logStartOffset() > startAtRead && candidate.holds(replica.logStartOffset());
+    }
+
     private boolean serves(Chunk candidate, long offset, long firstNew, Demand demand) {
         return candidate.holds(offset)
                 && (fresh
@@ -112,6 +121,7 @@ final class ChunkReader {
 
     private void read(long offset) {
         int maxBytes = memory.usedBytes() < memory.limitBytes() / 3 ? CHUNK_BYTES : SMALL_CHUNK_BYTES;
+        startAtRead = replica.logStartOffset();
         readableBytesAtRead = replica.readableBytes(readCommitted);
         CompletableFuture<ReadResult> read = readCommitted
                 ? replica.reads().readStable(offset, maxBytes, true)

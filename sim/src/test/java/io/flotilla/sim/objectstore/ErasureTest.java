@@ -13,20 +13,28 @@ import io.flotilla.broker.objectstore.undo.DeletedRange;
 import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore.StorageClass;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.VerifyBackupResponse;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.Records;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +70,72 @@ class ErasureTest {
         log.cluster.run(ERASURE_MS);
         assertThat(log.holders(6)).isEmpty();
         assertThat(log.savedOffsets()).containsExactly(7L, 8L, 9L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void noClientReadsTheTrimmedPartOfABatch(boolean fromStore, boolean committedOnly) {
+        SavedLog log = new SavedLog(TIERED, Map.of("remote.storage.sweep.interval.ms", "604800000"));
+        log.configure(fromStore ? TierWorkload.TIERED : Map.of(TIERED, "true"));
+        // Large enough to be sent from the file.
+        log.write(1, 2_000);
+        log.cluster.run(1_000);
+        log.write(1, 2);
+        log.trim(3);
+        log.restart(log.snapshot());
+        log.cluster.runUntil(() -> log.leader().highWatermark() == 2_002
+                && (!fromStore || log.leader().log().localStartOffset() >= 2_000));
+
+        assertThat(fetch(log, 3, committedOnly)).startsWith(3L, 4L).contains(1_999L);
+        assertThat(fetch(log, 700, committedOnly)).startsWith(3L);
+        assertThat(fetch(log, 2_000, committedOnly)).containsExactly(2_000L, 2_001L);
+        log.write(1, 4);
+        log.trim(2_004);
+        assertThat(fetch(log, 2_004, committedOnly)).containsExactly(2_004L, 2_005L);
+    }
+
+    private static List<Long> fetch(SavedLog log, long offset, boolean committedOnly) {
+        Replica leader = log.leader();
+        ReadResult result = log.cluster.await(CompletableFuture.completedFuture(leader.reads())
+                .thenComposeAsync(
+                        reads -> committedOnly
+                                ? reads.readStable(offset, 1 << 20, true)
+                                : reads.read(offset, 1 << 20, true),
+                        leader.loop()));
+        if (result instanceof ReadResult.Downloading downloading) {
+            log.cluster.runUntil(downloading.done()::isDone);
+            return fetch(log, offset, committedOnly);
+        }
+        ByteBuf bytes =
+                result instanceof ReadResult.Tiered tiered ? tiered.bytes() : ((ReadResult.Batches) result).bytes();
+        BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)));
+        bytes.release();
+        List<Long> offsets = new ArrayList<>();
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            assertThat(cursor.batch().isCrcValid()).isTrue();
+            Records.list(cursor.batch(), 1 << 20).forEach(record -> offsets.add(record.offset()));
+        }
+        return offsets;
+    }
+
+    @Test
+    void noTieredUploadHasTheTrimmedPartOfABatch() {
+        SavedLog log = new SavedLog(COPIED, Map.of("remote.storage.sweep.interval.ms", "604800000"));
+        log.write(1, 4);
+        log.trim(2);
+        List<String> leaked = new ArrayList<>();
+        log.store.afterPut(key -> log.holders(1).stream().filter(key::equals).forEach(leaked::add));
+
+        log.configure(Map.of(TIERED, "true"));
+        log.cluster.runUntil(() -> log.leader().log().manifest().endOffset() == 4);
+        String uploaded = log.leader().log().manifest().objects().get(0).key();
+        log.store.expire(uploaded::equals);
+        log.restart(log.snapshot());
+        log.cluster.runUntil(() -> log.holders(2).stream().anyMatch(key -> key.startsWith(log.origin.prefix())));
+        log.cluster.run(1_000);
+
+        assertThat(leaked).isEmpty();
+        assertThat(log.savedOffsets()).containsExactly(2L, 3L);
     }
 
     @ParameterizedTest

@@ -17,6 +17,34 @@ public final class KeptRecords {
     private KeptRecords() {}
 
     /**
+     * Writes a batch without its records below an offset, or only its header if none is left. A marker stays whole.
+     *
+     * @throws InvalidBatchException as {@link #write} does
+     */
+    public static void writeFrom(RecordBatch batch, long startOffset, ByteBuf out) {
+        if (batch.baseOffset() >= startOffset || batch.isControl() || EmptyBatch.is(batch)) {
+            out.writeBytes(batch.buffer(), batch.position(), batch.sizeInBytes());
+            return;
+        }
+        BitSet kept = batch.nextOffset() > startOffset ? recordsFrom(batch, startOffset) : new BitSet();
+        if (kept.isEmpty()) {
+            EmptyBatch.writeHeaderOf(batch, out);
+        } else {
+            write(batch, kept, RecordBatch.NO_TIMESTAMP, out);
+        }
+    }
+
+    private static BitSet recordsFrom(RecordBatch batch, long startOffset) {
+        BitSet found = new BitSet();
+        try (RecordReader records = new RecordReader(batch)) {
+            while (records.next()) {
+                found.set(records.index(), records.offset() >= startOffset);
+            }
+        }
+        return found;
+    }
+
+    /**
      * Writes the batch with the records whose numbers are set, at least one.
      *
      * @param deleteHorizon when tombstones of the batch may go, in milliseconds since the epoch, or {@link

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds lost tiered objects from the local log, and remembers those that it cannot rebuild. A rebuilt object has its old key and
- * bytes, so no manifest changes. The exception is an object of {@link Rewrites}, whose bytes the log never had.
+ * bytes, so no manifest changes. The exception is the object that straddles the log's start, which gets a successor without the deleted records.
  */
 final class TieredRepair implements Job, PartitionAudit.Subject {
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.TieredRepair");
@@ -196,6 +196,8 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
         LogTiering log = leader.log().tiering();
         if (!object.origin().equals(leader.origin()) || !log.holds(object)) {
             return completedFuture(false);
+        } else if (uploads.erasesFrom(object.baseOffset())) {
+            return replace(object);
         }
         return upload(object, object::equals)
                 .thenCompose(same -> same.isPresent() || !mayBeRewrite(object)
@@ -207,7 +209,6 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
         return object.name().isMerged() && object.baseOffset() < leader.log().logStartOffset();
     }
 
-    /** The new object has the deleted records again, until the next rewrite. */
     private CompletableFuture<Boolean> replace(RemoteObject lost) {
         if (!leader.log().tiering().holds(lost)) {
             return completedFuture(false);
@@ -219,7 +220,7 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
             if (stored.isEmpty()) {
                 return completedFuture(false);
             }
-            manifest.replaced().add(renamed.name());
+            manifest.replaced().add(stored.get().name());
             return leader.commit(new ManifestChange.Merged(stored.get())).thenApply(nothing -> true);
         });
     }
@@ -228,8 +229,6 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
     private CompletableFuture<Optional<RemoteObject>> upload(RemoteObject object, Predicate<RemoteObject> wanted) {
         PlannedUpload upload =
                 leader.log().tiering().repeatUpload(object, services.settings().objectBytes());
-        return services.store().run(leader.replica().loop(), store -> Optional.of(
-                        uploads.put(store, upload, wanted).object())
-                .filter(wanted));
+        return uploads.put(upload, wanted).thenApply(stored -> stored.map(Uploads.Stored::object));
     }
 }

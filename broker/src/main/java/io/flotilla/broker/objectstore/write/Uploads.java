@@ -5,11 +5,15 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.LogTiering;
 import io.flotilla.log.PlannedUpload;
 import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.ErasedCopy;
 import io.flotilla.log.remote.format.PreparedObject;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -109,9 +113,8 @@ final class Uploads implements Job {
                         nonces.nextLong(),
                         services.settings().objectBytes(),
                         services.environment().clock().millis());
-        return services.store()
-                .run(replica.loop(), store -> put(store, upload, object -> true))
-                .thenCompose(this::commit)
+        return put(upload, object -> true)
+                .thenCompose(stored -> commit(stored.orElseThrow()))
                 .thenRun(() -> {
                     if (log().uploadOffset() >= stableOffset) {
                         waitingSinceMs = plannedMs;
@@ -119,18 +122,41 @@ final class Uploads implements Job {
                 });
     }
 
-    /** Builds an object, and stores it if it is wanted. Blocks. */
-    PreparedObject put(ObjectStore store, PlannedUpload upload, Predicate<RemoteObject> wanted) throws IOException {
+    /** An object in the store, and the leader epochs of its records. */
+    record Stored(RemoteObject object, List<EpochStart> epochs) {}
+
+    /** Whether an upload from this offset would leave out deleted records, and so get another name than planned. */
+    boolean erasesFrom(long baseOffset) {
+        return baseOffset < eraseBelow();
+    }
+
+    private long eraseBelow() {
+        return Rewrites.areAllowed(leader, services) ? replica.logStartOffset() : 0;
+    }
+
+    /** Builds an object. If that is wanted, stores it without the records below the log's start. */
+    CompletableFuture<Optional<Stored>> put(PlannedUpload upload, Predicate<RemoteObject> wanted) {
+        long eraseBelow = eraseBelow();
+        return services.store().run(replica.loop(), store -> put(store, upload, eraseBelow, wanted));
+    }
+
+    private Optional<Stored> put(
+            ObjectStore store, PlannedUpload upload, long eraseBelow, Predicate<RemoteObject> wanted)
+            throws IOException {
         // It may have waited for a thread for long.
         leader.requireCurrent();
         try {
             PreparedObject prepared = upload.prepare();
-            if (wanted.test(prepared.object())) {
-                store.put(prepared.object().key(), prepared);
-                services.metrics().uploadedBytes.add(prepared.length());
-                services.metrics().uploadedObjects.increment();
+            if (!wanted.test(prepared.object())) {
+                return Optional.empty();
             }
-            return prepared;
+            ErasedCopy erased =
+                    prepared.object().baseOffset() < eraseBelow ? new ErasedCopy(prepared, eraseBelow) : null;
+            RemoteObject object = erased == null ? prepared.object() : erased.toObject();
+            store.put(object.key(), erased == null ? prepared : erased);
+            services.metrics().uploadedBytes.add(object.size());
+            services.metrics().uploadedObjects.increment();
+            return Optional.of(new Stored(object, prepared.epochs()));
         } catch (DamagedLogException e) {
             replica.loop().execute(() -> reportCorruption(upload, e));
             throw e;
@@ -144,11 +170,10 @@ final class Uploads implements Job {
         }
     }
 
-    private CompletableFuture<Void> commit(PreparedObject prepared) {
-        ManifestChange change =
-                new ManifestChange.Uploaded(prepared.object(), prepared.epochs(), replica.logStartOffset());
+    private CompletableFuture<Void> commit(Stored stored) {
+        ManifestChange change = new ManifestChange.Uploaded(stored.object(), stored.epochs(), replica.logStartOffset());
         if (leader.isCurrent() && !replica.stored().manifest().accepts(change)) {
-            throw new IllegalStateException(prepared.object().key() + " does not continue the manifest");
+            throw new IllegalStateException(stored.object().key() + " does not continue the manifest");
         }
         return leader.commit(change);
     }

@@ -6,18 +6,15 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.KeptRecords;
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.RecordReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -29,9 +26,12 @@ import java.util.function.Supplier;
  */
 public final class ErasedCopy implements ObjectStore.Content {
     /** One pass over the source. */
-    private interface Pass {
+    private interface Pass extends Closeable {
         /** Reads the next blocks, and checks them. */
         ByteBuffer read(List<Block> blocks) throws IOException;
+
+        @Override
+        default void close() throws IOException {}
     }
 
     private final Supplier<Pass> passes;
@@ -57,7 +57,7 @@ public final class ErasedCopy implements ObjectStore.Content {
                 target);
     }
 
-    /** Erases an object before its upload, so that the store never gets the records. The source's files must be pinned. */
+    /** Erases an object before its upload, so that the store never gets the records. */
     public ErasedCopy(PreparedObject source, long startOffset) throws IOException {
         this(
                 () -> passOver(source.open()),
@@ -69,8 +69,18 @@ public final class ErasedCopy implements ObjectStore.Content {
     }
 
     private static Pass passOver(InputStream in) {
-        return blocks -> ByteBuffer.wrap(
-                in.readNBytes(blocks.stream().mapToInt(Block::length).sum()));
+        return new Pass() {
+            @Override
+            public ByteBuffer read(List<Block> blocks) throws IOException {
+                return ByteBuffer.wrap(
+                        in.readNBytes(blocks.stream().mapToInt(Block::length).sum()));
+            }
+
+            @Override
+            public void close() throws IOException {
+                in.close();
+            }
+        };
     }
 
     private ErasedCopy(
@@ -88,6 +98,11 @@ public final class ErasedCopy implements ObjectStore.Content {
         this.startOffset = startOffset;
         this.index = new ObjectIndex(target.topicId(), target.partition(), measure(), old.epochs(), old.aborted());
         this.encodedIndex = index.encode();
+    }
+
+    /** The entry of an object that is erased before its upload. */
+    public RemoteObject toObject() {
+        return toObject(source.origin(), source.term(), ObjectName.erasedNonce((int) source.nonce(), startOffset));
     }
 
     /** The copy's entry in a list. Retention counts from the source's upload. */
@@ -110,31 +125,42 @@ public final class ErasedCopy implements ObjectStore.Content {
             ByteBuffer nextChunk() throws IOException {
                 return blocks.hasNext() ? blocks.next() : end;
             }
+
+            @Override
+            public void close() throws IOException {
+                blocks.close();
+            }
         };
     }
 
     private List<Block> measure() throws IOException {
         List<Block> measured = new ArrayList<>();
-        Blocks blocks = new Blocks();
         long position = 0;
-        for (Block old : sourceBlocks) {
-            ByteBuffer bytes = blocks.next();
-            int length = bytes.remaining();
-            measured.add(new Block(
-                    old.baseOffset(), old.endOffset(), position, length, old.maxTimestamp(), Checksum.of(bytes)));
-            position += length;
+        try (Blocks blocks = new Blocks()) {
+            for (Block old : sourceBlocks) {
+                ByteBuffer bytes = blocks.next();
+                int length = bytes.remaining();
+                measured.add(new Block(
+                        old.baseOffset(), old.endOffset(), position, length, old.maxTimestamp(), Checksum.of(bytes)));
+                position += length;
+            }
         }
         return measured;
     }
 
     /** Produces the copy's blocks in order. */
-    private final class Blocks {
+    private final class Blocks implements Closeable {
         private final Pass pass = passes.get();
 
         /** The unused rest of the last request, which begins with block {@link #number}. */
         private ByteBuffer fetched = ByteBuffer.allocate(0);
 
         private int number;
+
+        @Override
+        public void close() throws IOException {
+            pass.close();
+        }
 
         boolean hasNext() {
             return number < sourceBlocks.size();
@@ -162,34 +188,11 @@ public final class ErasedCopy implements ObjectStore.Content {
         BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(block));
         try {
             while (cursor.next() == BatchCursor.Step.BATCH) {
-                erase(cursor.batch(), out);
+                KeptRecords.writeFrom(cursor.batch(), startOffset, out);
             }
         } catch (InvalidBatchException e) {
             throw new CorruptObjectException(sourceKey, "has an unreadable batch: " + e.getMessage());
         }
         return out.nioBuffer();
-    }
-
-    private void erase(RecordBatch batch, ByteBuf out) {
-        if (batch.baseOffset() >= startOffset || batch.isControl() || EmptyBatch.is(batch)) {
-            out.writeBytes(batch.buffer(), batch.position(), batch.sizeInBytes());
-            return;
-        }
-        BitSet kept = batch.nextOffset() > startOffset ? liveRecords(batch) : new BitSet();
-        if (kept.isEmpty()) {
-            EmptyBatch.writeHeaderOf(batch, out);
-        } else {
-            KeptRecords.write(batch, kept, RecordBatch.NO_TIMESTAMP, out);
-        }
-    }
-
-    private BitSet liveRecords(RecordBatch batch) {
-        BitSet live = new BitSet();
-        try (RecordReader records = new RecordReader(batch)) {
-            while (records.next()) {
-                live.set(records.index(), records.offset() >= startOffset);
-            }
-        }
-        return live;
     }
 }
