@@ -254,6 +254,31 @@ class TieredStorageTest {
         assertThat(tier.store.objects()).containsKey(lost);
     }
 
+    /** An older term's object at offsets that this log filled later holds other records, so a trim of this log does not free it. */
+    @Test
+    void aTrimFreesOnlyTheObjectsWhoseRecordsTheRecoveredLogHad() {
+        TierCluster tier = new TierCluster(5, Variant.RIGHT);
+        tier.writeHistory();
+        RemoteObject known = tier.log().manifest().objects().get(0);
+        tier.cluster.brokers.broker(2).kill();
+        tier.cluster.brokers.broker(3).kill();
+        tier.cluster.run(3_000);
+        recover(tier, 1);
+        String shared = known.origin().prefix() + new ObjectName(0, 1, known.term(), 1);
+        String lost = known.origin().prefix() + new ObjectName(0, 1, known.term() - 1, 1);
+        tier.store.objects().put(shared, new byte[1]);
+        tier.store.objects().put(lost, new byte[1]);
+        tier.cluster.run(2_000);
+
+        tier.allowDeletion();
+        Replica leader = tier.replica(1);
+        leader.loop().execute(() -> leader.retention().deleteBelow(1, Long.MAX_VALUE / 2, result -> {}));
+        tier.await(() -> !tier.store.objects().containsKey(shared));
+        tier.cluster.run(3_000);
+
+        assertThat(tier.store.objects()).containsKey(lost);
+    }
+
     @Test
     void aSurvivorWithANewerManifestThanTheRecoveredLeaderTakesTheLeaders() {
         TierCluster tier = new TierCluster(7, Variant.RIGHT, List.of(3, 4, 5, 6, 7));
