@@ -137,7 +137,7 @@ final class TopicDeletion {
 
     private boolean keepsObjects(TopicInfo topic) {
         Tiering tiering = Tiering.of(topic.configs(), layers);
-        return state.features.allows(FormatGate.DELAYED_OBJECT_DELETION) && tiering.delaysDeletion(tiering.enabled());
+        return state.features.allows(FormatGate.DELAYED_OBJECT_DELETION) && tiering.delaysDeletion();
     }
 
     /** A topic that is not tiered now may have been a moment ago. */

@@ -96,7 +96,7 @@ final class RestoreTest {
     void aRestoredClusterCanBeRestoredAndDeletesNothingOfItsSource() throws Exception {
         try (ProcessCluster first = start("first", Map.of());
                 ProcessCluster second = start("second", Map.of());
-                ProcessCluster third = start("third", Map.of())) {
+                ProcessCluster third = start("third", Map.of("remote.storage.delete.delay.ms", "0"))) {
             topic.create(first);
             topic.write(first, 0, 100_000);
             topic.awaitSaved(first, second, "");

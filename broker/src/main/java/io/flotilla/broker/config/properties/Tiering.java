@@ -17,7 +17,6 @@ import org.jspecify.annotations.NullMarked;
  * @param copyLagMs how old a segment must be for its upload; negative if age never suffices. At most a limited local retention
  * @param copyLagBytes the same for the bytes that follow the segment. Reaching either lag suffices
  * @param deleteDelayMs {@code remote.storage.delete.delay.ms}
- * @param setsDeleteDelay that value is not merely the default
  */
 @NullMarked
 public record Tiering(
@@ -30,8 +29,7 @@ public record Tiering(
         long localRetentionBytes,
         long copyLagMs,
         long copyLagBytes,
-        long deleteDelayMs,
-        boolean setsDeleteDelay) {
+        long deleteDelayMs) {
     /** The value by which a local retention defers to the topic's retention. */
     public static final long AS_RETENTION = -2;
 
@@ -59,13 +57,12 @@ public record Tiering(
                 localBytes,
                 backup ? 0 : lag(TopicProperties.COPY_LAG_MS.value(topic, layers), localMs),
                 lag(TopicProperties.COPY_LAG_BYTES.value(topic, layers), localBytes),
-                layers.value(UploadProperties.DELETE_DELAY_MS),
-                layers.settings(UploadProperties.DELETE_DELAY_MS).size() > 1);
+                layers.value(UploadProperties.DELETE_DELAY_MS));
     }
 
-    /** Whether deleted records stay in the store: tiered ones, or else those of a copy. The default delay covers only backups. */
-    public boolean delaysDeletion(boolean tiered) {
-        return deleteDelayMs > 0 && (!tiered || backup || setsDeleteDelay);
+    /** Whether deleted records stay in the store for a while. */
+    public boolean delaysDeletion() {
+        return deleteDelayMs > 0;
     }
 
     /** Whether a tiered topic delays or stops its uploads, and asks for no backup. */

@@ -78,11 +78,9 @@ public final class UploadProperties {
             .byDefault("86400000")
             .changeable()
             .since(FormatGate.SETTINGS_OF_FORMAT_5)
-            // Setting even the default extends the delay to tiered topics.
-            .guardsDataEvenAtDefault()
+            .guardsData()
             .doc(
-                    "How long deleted topics and records stay in the object store, where `topic restore` finds them, in milliseconds."
-                            + " Tiered topics without `backup.enable` get this delay only if you set it.");
+                    "How long deleted topics and records stay in the object store, where `topic restore` finds them, in milliseconds.");
 
     public static final Property<Boolean> BACKUP = SECTION.bool("log.backup.enable")
             .byDefault("false")

@@ -35,15 +35,8 @@ public final class Property<T> {
     private final boolean dynamic;
     private final boolean perListener;
     private final FormatGate gate;
-    private final Guard guard;
+    private final boolean guardsData;
     private final String doc;
-
-    /** Which of a property's values guard data. */
-    private enum Guard {
-        NONE,
-        ALL_BUT_DEFAULT,
-        ALL
-    }
 
     private Property(Draft<T> draft, String doc) {
         this.name = draft.name;
@@ -54,7 +47,7 @@ public final class Property<T> {
         this.dynamic = draft.dynamic;
         this.perListener = draft.perListener;
         this.gate = draft.gate;
-        this.guard = draft.guard;
+        this.guardsData = draft.guardsData;
         this.doc = doc;
         this.defaultText = draft.defaultText;
         this.defaultValue = defaultText == null ? null : parse(defaultText);
@@ -105,8 +98,8 @@ public final class Property<T> {
 
     /** True when this stored value guards data, and so survives a request that omits it. */
     public boolean guardsData(String text) {
-        if (guard != Guard.ALL_BUT_DEFAULT) {
-            return guard == Guard.ALL;
+        if (!guardsData) {
+            return false;
         }
         try {
             return !Objects.equals(parse(text), defaultValue);
@@ -253,7 +246,7 @@ public final class Property<T> {
         private boolean dynamic;
         private boolean perListener;
         private FormatGate gate;
-        private Guard guard = Guard.NONE;
+        private boolean guardsData;
         private Section section;
         private long minimum;
 
@@ -341,13 +334,7 @@ public final class Property<T> {
 
         /** Any value but the default guards data; see {@code StickySettings}. */
         public Draft<T> guardsData() {
-            guard = Guard.ALL_BUT_DEFAULT;
-            return this;
-        }
-
-        /** Every value guards data, because setting the default differs from leaving the property unset. */
-        public Draft<T> guardsDataEvenAtDefault() {
-            guard = Guard.ALL;
+            guardsData = true;
             return this;
         }
 

@@ -133,7 +133,7 @@ public final class ErasureCheck {
         if (obstacle.isPresent() && nameOf(object).endOffset() > startOffset) {
             return Hold.indefinite(obstacle.get());
         }
-        return undo.nextHold(isTiered)
+        return undo.nextHold()
                 .filter(next -> rewrites.awaitsSave())
                 .map(held::max)
                 .orElse(held);

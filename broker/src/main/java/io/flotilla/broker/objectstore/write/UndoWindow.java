@@ -112,7 +112,7 @@ final class UndoWindow implements Job {
     }
 
     private boolean isWanted(DeletedRange range) {
-        return isSupported() && !range.isEmpty() && settings().delaysDeletion(range.tiered());
+        return isSupported() && !range.isEmpty() && settings().delaysDeletion();
     }
 
     private CompletableFuture<Void> keep(DeletedRange range) {
@@ -136,9 +136,9 @@ final class UndoWindow implements Job {
                 .toList();
     }
 
-    /** The hold that records get if they leave the backup now; empty if the topic has no delay for their kind of object. */
-    Optional<Hold> nextHold(boolean tiered) {
-        return isSupported() && settings().delaysDeletion(tiered) ? Optional.of(holdFrom(nowMs())) : Optional.empty();
+    /** The hold that records get if they leave the backup now; empty if the topic has no delay. */
+    Optional<Hold> nextHold() {
+        return isSupported() && settings().delaysDeletion() ? Optional.of(holdFrom(nowMs())) : Optional.empty();
     }
 
     private Hold holdFrom(long deletedMs) {

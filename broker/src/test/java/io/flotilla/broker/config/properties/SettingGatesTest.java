@@ -103,12 +103,12 @@ class SettingGatesTest {
     }
 
     @Test
-    void aDefaultGuardsDataOnlyWhereTheDeclarationSaysSo() {
+    void aDefaultGuardsNoData() {
         Property<?> delay = UploadProperties.DELETE_DELAY_MS;
 
         assertThat(StickySettings.sticks("paused", "true")).isTrue();
         assertThat(StickySettings.sticks("paused", "false")).isFalse();
-        assertThat(StickySettings.sticks(delay.name(), delay.defaultText())).isTrue();
+        assertThat(StickySettings.sticks(delay.name(), delay.defaultText())).isFalse();
         assertThat(StickySettings.sticks("retention.ms", "1")).isFalse();
     }
 
