@@ -18,6 +18,7 @@ response
     topicId        uuid
     partitions     int32
     enabled        bool            # its records are to be saved
+    overlooked     bool tag 0      # they are not, although nobody has set backup.enable or its default to false
   partitions       []Partition     # those that it leads and saves
     topicId        uuid
     partition      int32

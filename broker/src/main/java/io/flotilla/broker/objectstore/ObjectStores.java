@@ -21,6 +21,7 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.store.AzureProvider;
+import io.flotilla.log.remote.store.ClusterStore;
 import io.flotilla.log.remote.store.FileObjectStore;
 import io.flotilla.log.remote.store.OverlayStore;
 import io.flotilla.log.remote.store.S3Provider;
@@ -65,10 +66,10 @@ public final class ObjectStores {
         }
         ObjectStore own = open(URL, url, config, files);
         if (source == null) {
-            return own;
+            return new ClusterStore(own, url);
         }
         try {
-            return new OverlayStore(own, open(RESTORE_URL, source, config, files));
+            return new ClusterStore(new OverlayStore(own, open(RESTORE_URL, source, config, files)), url);
         } catch (ObjectStoreException e) {
             own.close();
             throw e;

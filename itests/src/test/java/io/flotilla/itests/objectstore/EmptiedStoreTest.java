@@ -2,6 +2,7 @@ package io.flotilla.itests.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 final class EmptiedStoreTest {
     @Test
-    void theStatusWaitsUntilEverythingIsSavedAgain(@TempDir Path store, @TempDir Path trash) throws Exception {
+    void theStoreIsAwayUntilItIsDeclaredLost(@TempDir Path store, @TempDir Path trash) throws Exception {
         try (SavedClusters clusters = new SavedClusters(store)) {
             Cli old = clusters.start(1, Map.of());
             old.out("topic create copied -p 3");
@@ -25,10 +26,17 @@ final class EmptiedStoreTest {
             old.out("group seek app --create consumer --topic copied --partition 0 --to-offset 0");
             Backup.await(old);
             assertThat(old.out("cluster health --json")).doesNotContain("lost");
+            assertThat(old.failure("backup declare-lost --yes")).contains("not lost");
 
             try (Stream<Path> prefixes = Files.list(store)) {
                 Files.move(prefixes.findFirst().orElseThrow(), trash.resolve("expired"));
             }
+            Await.untilAsserted(
+                    () -> assertThat(old.run("cluster health --json").output())
+                            .contains("store_unreachable", "declare-lost"));
+            assertThat(old.failure("backup declare-lost")).contains("nothing was changed");
+            assertThat(store).isEmptyDirectory();
+            old.out("backup declare-lost --yes");
             Backup.await(old);
             assertThat(old.out("backup verify")).contains("intact");
             assertThat(old.out("cluster health --json")).contains("store_lost_objects");

@@ -45,7 +45,7 @@ final class StoredTopics {
     void create() throws Exception {
         clients.createTopic(SAVED, PARTITIONS, Map.of("backup.enable", "true"));
         clients.createTopic(TIERED, PARTITIONS, Map.of("remote.storage.enable", "true"));
-        clients.createTopic(EXPORTED, PARTITIONS, Map.of("iceberg.mode", "raw"));
+        clients.createTopic(EXPORTED, PARTITIONS, Map.of("iceberg.mode", "raw", "backup.enable", "false"));
     }
 
     /** Adds a record to each partition. Fails unless the store then has all records so far. */

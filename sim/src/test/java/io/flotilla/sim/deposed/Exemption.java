@@ -13,6 +13,7 @@ import static io.flotilla.wire.frame.ApiKey.BROKER_STATUS;
 import static io.flotilla.wire.frame.ApiKey.CHECK_RESTORE;
 import static io.flotilla.wire.frame.ApiKey.CONSUMER_GROUP_HEARTBEAT;
 import static io.flotilla.wire.frame.ApiKey.COPY_GROUP_OFFSETS;
+import static io.flotilla.wire.frame.ApiKey.DECLARE_STORE_LOST;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_ACLS;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_BALANCE;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_BROKER_STATUS;
@@ -182,7 +183,7 @@ enum Exemption {
     COMMITTED_RECORDS(READ_COMMITTED, RANGE_CHECKSUM, DIGEST_MIRROR, EXPORT_TABLE, VERIFY_TABLE, VERIFY_REMOTE),
 
     /** Its answer comes from the object store. */
-    OBJECT_STORE(LIST_SAVED_TOPICS, DESCRIBE_SAVED_TOPIC, CHECK_RESTORE, VERIFY_BACKUP),
+    OBJECT_STORE(LIST_SAVED_TOPICS, DESCRIBE_SAVED_TOPIC, CHECK_RESTORE, VERIFY_BACKUP, DECLARE_STORE_LOST),
 
     /** It moves a leadership or a replica, and reads no replicated state. */
     STEERING(ELECT_LEADERS, TRANSFER_LEADER, FORCE_REPLICA, ALTER_REPLICA_LOG_DIRS),

@@ -32,6 +32,7 @@ import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.DeclareStoreLostRequest;
 import io.flotilla.wire.message.DeleteAclsRequest;
 import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
@@ -747,6 +748,7 @@ public final class RequiredRights {
                         "CheckRestore",
                         (topic, version) -> CheckRestoreRequest.builder().build(),
                         cluster(ALTER)),
+                row("DeclareStoreLost", (topic, version) -> new DeclareStoreLostRequest(true), cluster(ALTER)),
                 row(
                         "FinishRestore",
                         (topic, version) -> FinishRestoreRequest.builder().build(),

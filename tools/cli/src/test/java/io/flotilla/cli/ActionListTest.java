@@ -32,6 +32,8 @@ class ActionListTest {
             topic create, produce, consume, group redrive, schema register, schema import, mirror create, mirror update, mirror return
             # They overwrite nothing, and refuse without their own option if retention would delete what they restore.
             cluster restore, topic restore
+            # It refuses unless the store is already empty, and then needs --yes.
+            backup declare-lost
             # They delete only the topics that they made.
             cluster test, warm-up
             # They remove a replica only once the others have its records.

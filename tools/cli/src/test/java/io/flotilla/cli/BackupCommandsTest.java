@@ -60,6 +60,15 @@ class BackupCommandsTest extends CommandFixture {
                 .containsPattern("scratch +not saved")
                 .contains("Users: not saved");
         assertThat(page()).contains("href=\"/topics/state\"", "caught up", "2 of 3");
+        assertThat(run("backup verify")).isOne();
+        assertThat(out()).contains("scratch: its records are not saved").doesNotContain("intact");
+        assertThat(output("backup verify state")).contains("intact");
+        output("topic alter scratch -c backup.enable=false");
+        assertThat(output("backup verify")).contains("intact", "3 partitions");
+        output("topic create later -p 1");
+        assertThat(run("backup verify --json")).isOne();
+        output("cluster config set log.backup.enable=false");
+        awaitCaughtUp();
         assertThat(output("backup verify")).contains("intact", "3 partitions");
         assertThat(run("backup verify scratch")).isOne();
         assertThat(err()).contains("backup.enable=true");
@@ -73,11 +82,12 @@ class BackupCommandsTest extends CommandFixture {
         Files.move(dir.resolve("away"), store);
         awaitCaughtUp();
 
-        // The default delay covers only topics that ask for a backup.
         output("topic delete history");
         output("topic alter state -c backup.enable=false");
         Await.until("the mistake shows", () -> output("backup status").contains("backup switched off"));
-        assertThat(page()).contains("backup switched off").doesNotContain("topic deleted");
+        Await.until("the deletion shows", () -> output("backup status").contains("topic deleted"));
+        assertThat(page()).contains("backup switched off", "topic deleted");
+        assertThat(output("topic restore history")).contains("Restored topic history");
         assertThat(output("topic restore state --as rescued --with-deleted")).contains("as rescued");
     }
 
@@ -118,7 +128,8 @@ class BackupCommandsTest extends CommandFixture {
     private void verifyNamesEachBrokenObject(Path store) throws IOException {
         List<Path> objects;
         try (Stream<Path> files = Files.walk(store)) {
-            objects = files.filter(Files::isRegularFile).toList();
+            objects = files.filter(file -> Files.isRegularFile(file) && !file.endsWith("-mark"))
+                    .toList();
         }
         assertThat(objects).hasSizeGreaterThan(7);
         for (Path object : objects) {

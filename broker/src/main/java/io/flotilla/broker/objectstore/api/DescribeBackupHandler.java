@@ -134,11 +134,12 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         ConfigLayers defaults = layers.apply(image);
         return image.topics().stream()
                 .filter(topic -> !TopicNames.isInternal(topic.name()) && visible.contains(topic.name()))
-                .map(topic -> new Topic(
-                        topic.name(),
-                        topic.id(),
-                        topic.partitions(),
-                        state != null && BackupMode.of(topic, image, defaults).isSaved()))
+                .map(topic -> {
+                    boolean isSaved = state != null
+                            && BackupMode.of(topic, image, defaults).isSaved();
+                    boolean isOverlooked = !isSaved && !BackupMode.isDeclined(topic, defaults);
+                    return new Topic(topic.name(), topic.id(), topic.partitions(), isSaved, isOverlooked);
+                })
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.flotilla.broker.objectstore.backup;
 
 import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -34,6 +35,14 @@ public enum BackupMode {
     /** Whether a topic never has a copy. The metadata log holds the users' keys, which only backup.users.enable may put into the store. */
     public static boolean isExcluded(String topic) {
         return TopicNames.isInternal(topic) || topic.equals(TopicNames.CLUSTER_METADATA);
+    }
+
+    /** Whether a topic needs no copy: it never has one, or somebody has set {@code backup.enable} or its default to false. */
+    public static boolean isDeclined(TopicInfo topic, ConfigLayers layers) {
+        Tiering settings = Tiering.of(topic.configs(), layers);
+        boolean isSet = settings.setsBackup()
+                || layers.explicitValue(UploadProperties.BACKUP).isPresent();
+        return isExcluded(topic.name()) || (isSet && !settings.backup());
     }
 
     public boolean isSaved() {

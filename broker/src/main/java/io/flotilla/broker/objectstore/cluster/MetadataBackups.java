@@ -14,6 +14,7 @@ import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.cluster.StateAudit.SavedFolder;
 import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.log.remote.store.ClusterStore;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
@@ -66,7 +67,8 @@ final class MetadataBackups {
         changedMs = Objects.requireNonNullElse(changedMs, context.tier().elapsedMs());
         if (image.features().allows(FormatGate.STATE_BACKUPS)
                 && image.backupId().equals(ZERO_UUID)) {
-            return context.controller().run(machine -> machine.backups().assignBackupId());
+            return claimStore(image.clusterId()).thenCompose(nothing -> context.controller()
+                    .run(machine -> machine.backups().assignBackupId()));
         }
         if (term != revision.term()) {
             term = revision.term();
@@ -81,6 +83,17 @@ final class MetadataBackups {
                     complete = revision;
                     changedMs = null;
                 });
+    }
+
+    /** Comes before the backup id, from which on brokers take a store without the cluster's objects to be away. */
+    private CompletableFuture<?> claimStore(String clusterId) {
+        if (!(context.tier().environment().objectStore() instanceof ClusterStore own)) {
+            return completedFuture(null);
+        }
+        return context.call(store -> {
+            own.claim(clusterId);
+            return clusterId;
+        });
     }
 
     private void forgetLost() {

@@ -1,13 +1,11 @@
 package io.flotilla.broker.objectstore.components;
 
-import io.flotilla.log.remote.CredentialExpiry;
-import java.util.function.Function;
-import java.time.Instant;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.objectstore.api.DeclareStoreLostHandler;
 import io.flotilla.broker.objectstore.api.DescribeBackupHandler;
 import io.flotilla.broker.objectstore.api.VerifyBackupHandler;
 import io.flotilla.broker.objectstore.backup.BackupMode;
@@ -19,10 +17,13 @@ import io.flotilla.broker.objectstore.write.BackupAlert;
 import io.flotilla.broker.objectstore.write.TierServices;
 import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStore;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,7 @@ public final class BackupStatusComponent implements Component {
         return List.of(
                 new DescribeBackupHandler(
                         store, parts.metadata(), parts::layers, tier::partitions, () -> monitor, state),
+                new DeclareStoreLostHandler(store, parts.metadata()),
                 new VerifyBackupHandler(
                         new StoreJobs(store, parts.environment().scheduler()),
                         parts.metadata(),
@@ -102,7 +104,7 @@ public final class BackupStatusComponent implements Component {
         return Optional.ofNullable(parts.environment().objectStore())
                 .flatMap(ObjectStore::credentialExpiry)
                 .map(time)
-.map(Instant::getEpochSecond)
+                .map(Instant::getEpochSecond)
                 .orElse(0L);
     }
 

@@ -20,6 +20,8 @@ import io.flotilla.broker.objectstore.write.TierSettings;
 import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.store.ClusterStore;
+import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,12 @@ public final class TierComponent implements Component {
         TierMetrics metrics = new TierMetrics(parts.metrics());
         ObjectStore store = parts.environment().objectStore();
         this.services = store == null ? null : services(parts, store, metrics);
+        if (store instanceof ClusterStore own) {
+            // A cluster gets its backup id only once it has claimed a store.
+            own.expect(() -> Optional.of(parts.metadata().image())
+                    .filter(image -> !image.backupId().equals(Message.ZERO_UUID))
+                    .map(MetadataImage::clusterId));
+        }
     }
 
     /** Null on a broker without a store. */

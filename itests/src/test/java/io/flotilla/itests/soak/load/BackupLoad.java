@@ -23,6 +23,7 @@ public final class BackupLoad implements Load {
 
     public BackupLoad(Journal journal, Login admin) {
         this.admin = admin;
+        admin.retry("cluster config set log.backup.enable=false");
         admin.retry("topic alter " + CompactedLoad.TOPIC + " -c backup.enable=true");
         watcher = new Repeater(journal, "backup", Duration.ofSeconds(5), this::watch);
     }

@@ -10,6 +10,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.backup.BackupVerification;
 import io.flotilla.client.backup.BackupVerification.Result;
 import io.flotilla.client.backup.ClusterBackup;
+import io.flotilla.client.backup.LostStore;
 import io.flotilla.client.backup.TopicBackup;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
@@ -38,7 +39,8 @@ public final class BackupCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Say what to do: status or verify. To restore, see flotilla cluster restore.");
+                spec.commandLine(),
+                "Say what to do: status, verify or declare-lost. To restore, see flotilla cluster restore.");
     }
 
     @Command(name = "status", description = "Show what is saved and how far behind it is, and what is not saved.")
@@ -92,6 +94,22 @@ public final class BackupCommand implements Runnable {
         }
     }
 
+    @Command(name = "declare-lost", description = "Go on with a store that has lost all of this cluster's objects.")
+    void declareLost(
+            @Mixin BootstrapOption cluster,
+            @Option(names = "--yes", description = "Confirm that the objects will not return.") boolean yes) {
+        try (KafkaClient client = cluster.connect()) {
+            LostStore store = LostStore.find(client);
+            if (!yes) {
+                throw new CommandException("nothing was changed: no broker finds this cluster's objects. If a share is"
+                        + " unmounted or remote.storage.url is wrong, repair that instead, or it will hide new uploads."
+                        + " Add --yes to give up the records that only the store had");
+            }
+            store.accept();
+            out().println("Declared the store lost. The brokers save again what they have on disk");
+        }
+    }
+
     private Result check(BootstrapOption cluster, @Nullable String topic) {
         long start = System.nanoTime();
         try (KafkaClient client = cluster.connect();
@@ -112,6 +130,7 @@ public final class BackupCommand implements Runnable {
                                     Duration.ofNanos(System.nanoTime() - start),
                                     fraction,
                                     Amounts.bytes(bytes) + " checked"))
+                    .lacking(topic == null ? backup.overlookedTopics() : List.of())
                     .run(!backup.limited(), topic == null ? backup.unsavedWithObjects() : List.of());
         }
     }

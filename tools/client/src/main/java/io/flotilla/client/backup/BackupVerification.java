@@ -37,6 +37,15 @@ public final class BackupVerification {
         this.partitions = topics.stream().mapToInt(TopicBackup::partitions).sum();
     }
 
+    /** Counts these topics as problems of the next {@link #run}, because their records are not saved. */
+    public BackupVerification lacking(List<TopicBackup> overlooked) {
+        overlooked.forEach(
+                topic -> problems.add(
+                        topic.name()
+                                + ": its records are not saved. Set backup.enable=true on it, or false if a restore may bring it back empty"));
+        return this;
+    }
+
     /** Checks each partition as far as it was saved when its turn came. The cluster's state needs DESCRIBE on the cluster. The erasure report lists {@code unsaved} as unchecked. */
     public Result run(boolean withState, List<String> unsaved) {
         if (withState) {

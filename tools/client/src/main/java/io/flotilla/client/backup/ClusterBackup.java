@@ -128,7 +128,13 @@ public record ClusterBackup(
         Map<UUID, TopicBackup> byId = new HashMap<>();
         topics.forEach(topic -> byId.put(
                 topic.topicId(),
-                new TopicBackup(topic.name(), topic.topicId(), topic.partitions(), topic.enabled(), new TreeMap<>())));
+                new TopicBackup(
+                        topic.name(),
+                        topic.topicId(),
+                        topic.partitions(),
+                        topic.enabled(),
+                        topic.overlooked(),
+                        new TreeMap<>())));
         for (DescribeBackupResponse answer : answers) {
             for (Partition report : answer.partitions()) {
                 TopicBackup topic = byId.get(report.topicId());
@@ -164,6 +170,11 @@ public record ClusterBackup(
 
     public List<TopicBackup> savedTopics() {
         return topics.stream().filter(TopicBackup::enabled).toList();
+    }
+
+    /** The topics whose records are not saved, although nobody chose that. */
+    public List<TopicBackup> overlookedTopics() {
+        return topics.stream().filter(TopicBackup::overlooked).toList();
     }
 
     /** The topics and partitions that are deleted or no longer saved, but still have objects in the store. */

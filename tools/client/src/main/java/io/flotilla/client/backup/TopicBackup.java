@@ -10,10 +10,16 @@ import java.util.UUID;
 /**
  * How far a topic's records are saved.
  *
+ * @param overlooked its records are not saved, although nobody chose that
  * @param reports by partition; one without a leader has none
  */
 public record TopicBackup(
-        String name, UUID id, int partitions, boolean enabled, SortedMap<Integer, Partition> reports) {
+        String name,
+        UUID id,
+        int partitions,
+        boolean enabled,
+        boolean overlooked,
+        SortedMap<Integer, Partition> reports) {
     /** The states, worst first. */
     public enum State {
         /** The store has lost objects of a partition. */
