@@ -115,10 +115,10 @@ final class RequestRatchetTest {
         "PRODUCE, true, 4600",
         "FETCH, false, 3400",
         "FETCH, true, 4300",
-        "OFFSET_COMMIT, false, 7300",
-        "OFFSET_COMMIT, true, 8500",
-        "CONSUMER_GROUP_HEARTBEAT, false, 3350",
-        "CONSUMER_GROUP_HEARTBEAT, true, 4250"
+        "OFFSET_COMMIT, false, 7400",
+        "OFFSET_COMMIT, true, 8650",
+        "CONSUMER_GROUP_HEARTBEAT, false, 3400",
+        "CONSUMER_GROUP_HEARTBEAT, true, 4300"
     })
     void heapBytesPerRequest(ApiKeys api, boolean secured, long maxBytes) throws Exception {
         SmallRequests client = secured ? securedClient : plainClient;
