@@ -48,10 +48,10 @@ response
         stableOffset  int64 = -1 tag 0 # the last stable offset here
         logStartOffset int64 = -1 tag 1
     hazards           []Hazard tag 0   # from the coordinating broker: what can give an application a wrong result
-      kind            string           # split_group, late_records, late_commits, return_behind, missing_schemas, waiting_topic, missing_denial, extra_acl, missing_topics, missing_state, missing_settings or repeated_jobs
+      kind            string           # split_group, late_records, late_commits, return_behind, missing_schemas, waiting_topic, missing_denial, extra_acl, missing_groups, missing_topics, missing_state, missing_settings or repeated_jobs
       name            string           # of the group or topic, or * for several
       message         string           # names it too, and says what to do
-      topics          []string         # of split_group and missing_state: the mirrors whose promotion it fails
+      topics          []string         # of split_group, missing_groups and missing_state: the mirrors whose promotion it fails
     followed          bool tag 1       # a trial is on; without the hazard return_behind, the source is up to date
     groups            []Group tag 9    # of those that this broker coordinates, the ones that a failover rewinds, or cannot rewind
       groupId         string

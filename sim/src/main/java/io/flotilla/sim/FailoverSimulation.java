@@ -132,7 +132,7 @@ public final class FailoverSimulation {
                 .timeoutMs(ScriptedCluster.TIMEOUT_MS);
         primary.call(primary.cluster.broker(1), topics.build(), CreateTopicsResponse.class);
         primary.subscribe();
-        alter(request(MirrorAction.CREATE).topics(".*").groups(".*"));
+        alter(request(MirrorAction.CREATE).topics(".*"));
     }
 
     private void startClients(Subnet subnet) {

@@ -119,11 +119,8 @@ public final class MirrorLinkChanges {
                     MirrorLinkProperties.prefix(name)
                             + "bootstrap.servers leads to this cluster, or to one with the same cluster.id; name another cluster");
         }
-        MirrorLink link = updated(
-                new MirrorLink(
-                        name, sourceClusterId, ".*", null, false, MirrorLink.UNLIMITED, false, TreePSet.empty(), null),
-                request);
         MirrorLink known = state.mirrors.link(name);
+MirrorLink link = updated(new MirrorLink(name, sourceClusterId, ".*", defaultGroups(known), false, MirrorLink.UNLIMITED, false, TreePSet.empty(), null), request);
         if (known != null) {
             MirrorLink repeated = new MirrorLink(
                     name,
@@ -155,7 +152,12 @@ public final class MirrorLinkChanges {
         return link;
     }
 
-    private static MirrorLink updated(MirrorLink link, AlterMirrorRequest request) {
+    /** Returns the groups of a request to create a link that names none. Repeating the request for a link without groups adds none. */
+public static @Nullable String defaultGroups(@Nullable MirrorLink known) {
+return known != null && known.groups() == null ? null : MirrorLink.ALL_GROUPS;
+}
+
+private static MirrorLink updated(MirrorLink link, AlterMirrorRequest request) {
         if (request.bytesPerSecond() < MirrorLink.UNLIMITED || request.acls() < -1 || request.acls() > 1) {
             throw new Refusal(
                     ErrorCode.INVALID_REQUEST,

@@ -273,8 +273,11 @@ class MirrorFromKafkaTest extends MirrorScenario {
 
     @Test
     void aNamedTopicThatTheSourceDoesNotShowIsReported() {
-        var create =
-                AlterMirrorRequest.builder().link("kafka").topics("t|hidden").build();
+        var create = AlterMirrorRequest.builder()
+                .link("kafka")
+                .topics("t|hidden")
+                .groups("")
+                .build();
         assertThat(cluster.await(cluster.call(1, create, 0, AlterMirrorResponse.class, AlterMirrorResponse::warnings)))
                 .singleElement()
                 .asString()

@@ -29,6 +29,9 @@ public record MirrorLink(
         @Nullable Trial trial) {
     public static final long UNLIMITED = -1;
 
+/** The pattern that matches every group. */
+public static final String ALL_GROUPS = ".*";
+
     /**
      * The time in which the operator counts on the way back to the source.
      *

@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupSync {
 
     private final Round round;
+    private final MissingGroups missing;
     private final MirrorPartitions local;
 
     /** By mirror: why some offsets for it are missing. */
@@ -60,14 +62,16 @@ final class GroupSync {
         this.mirrors = round.mirrors();
         this.drained = Set.copyOf(drained);
         this.round = round;
+        this.missing = new MissingGroups(round);
         this.local = local;
     }
 
     CompletableFuture<Void> run(
             GroupSettingSync settings, SafeOffsets safeOffsets, SafeProgress<Place, ShareState> safeQueues) {
         String pattern = round.link().groups();
+        
         if (pattern == null) {
-            return Futures.done();
+            return missing.report();
         }
         // A busy exactly-once group always has offsets pending, and only a promotion must wait for those.
         return SourceGroups.read(round.services(), round.link().name(), pattern, round.source(), !drained.isEmpty())
@@ -76,9 +80,10 @@ final class GroupSync {
                         .thenCompose(queues -> findSafeOffsets(source, queues, safeOffsets, safeQueues)
                                 .thenCompose(nothing -> copy(source))
                                 .thenCompose(nothing -> new ShareGroupSync(
-                                                round, local, drained, safeStates, incomplete::putIfAbsent)
+                                                round, local, drained, safeStates, incomplete::putIfAbsent, missing)
                                         .run(queues)))
-                        .thenAccept(copied -> copiedGroups += copied));
+                        .thenAccept(copied -> copiedGroups += copied))
+                .thenCompose(nothing -> missing.report());
     }
 
     private CompletableFuture<SourceShareGroups> readQueues(String pattern, SourceGroups source) {
@@ -145,6 +150,9 @@ final class GroupSync {
     private CompletableFuture<Void> copy(SourceGroups source) {
         source.failures.forEach((group, why) -> {
             round.notices().add(Notices.Kind.GROUP, group, why.getMessage());
+            if (why.kind() != SourceException.Kind.UNAVAILABLE) {
+                missing.add(group, round.followed().keySet(), why.getMessage());
+            }
             round.followed().values().forEach(mirror -> incomplete.putIfAbsent(mirror.topicId(), why.getMessage()));
         });
         boolean compares = round.image().features().allows(FormatGate.SPLIT_MIRROR_GROUPS);

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.controller.MirrorAction;
+import io.flotilla.broker.controller.MirrorLinkChanges;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -186,7 +187,10 @@ final class Inspection {
     }
 
     private CompletableFuture<Void> checkGroups(SourceView source, String topicPattern, List<String> topics) {
-        String pattern = request.groups() == null && existing != null ? existing.groups() : request.groups();
+        String unchanged = existing == null
+                ? MirrorLinkChanges.defaultGroups(image.mirrors().link(link))
+                : existing.groups();
+        String pattern = request.groups() == null ? unchanged : request.groups();
         if (pattern == null || pattern.isEmpty()) {
             return Futures.done();
         }
@@ -197,7 +201,7 @@ final class Inspection {
                     groupsWithOffsets.add(id);
                 }
             });
-            if (request.groups() != null) {
+            if (request.groups() != null || existing == null) {
                 checkOffsets(source, pattern, groups);
             }
             // First, so that the limit on warnings never hides it.

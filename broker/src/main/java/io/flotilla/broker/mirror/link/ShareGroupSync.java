@@ -44,6 +44,7 @@ final class ShareGroupSync {
     private final Set<String> drained;
     private final Map<GroupSync.Place, ShareState> safeStates;
     private final BiConsumer<UUID, String> incomplete;
+    private final MissingGroups missing;
     private final GroupConfigs configs;
 
     /** By group: the finished jobs beyond its start offsets, as far as the source tells. */
@@ -64,7 +65,9 @@ final class ShareGroupSync {
             MirrorPartitions local,
             Set<String> drained,
             Map<GroupSync.Place, ShareState> safeStates,
-            BiConsumer<UUID, String> incomplete) {
+            BiConsumer<UUID, String> incomplete,
+            MissingGroups missing) {
+        this.missing = missing;
         this.round = round;
         this.local = local;
         this.drained = drained;
@@ -87,7 +90,7 @@ final class ShareGroupSync {
         copies.values().removeIf(List::isEmpty);
         if (!round.image().features().allows(FormatGate.MIRRORED_SHARE_GROUPS)) {
             String need = "this cluster needs format version " + FormatGate.MIRRORED_SHARE_GROUPS.since();
-            copies.keySet().forEach(id -> omitted(id, need));
+            copies.forEach((id, ofGroup) -> omitted(id, topicsOf(ofGroup), need));
             return Futures.done();
         }
         List<CopyGroupOffsetsRequest.Group> groups = copies.keySet().stream()
@@ -159,7 +162,7 @@ final class ShareGroupSync {
     private CompletableFuture<Void> store(String id, ErrorCode created, List<Copy> copies) {
         List<UUID> mirrors = copies.stream().map(Copy::topicId).distinct().toList();
         if (created == ErrorCode.GROUP_ID_NOT_FOUND) {
-            omitted(id, "a group of another type has its id here");
+            omitted(id, topicsOf(copies), "a group of another type has its id here");
             return Futures.done();
         } else if (created != ErrorCode.NONE) {
             retry(id, mirrors, "its coordinator here answered " + created);
@@ -214,7 +217,7 @@ final class ShareGroupSync {
 
     private void unread(String id, SourceException why) {
         if (why.kind() == SourceException.Kind.UNSUPPORTED || why.kind() == SourceException.Kind.AUTHORIZATION) {
-            omitted(id, why.getMessage());
+            omitted(id, round.followed().keySet(), why.getMessage());
         } else {
             retry(
                     id,
@@ -223,7 +226,14 @@ final class ShareGroupSync {
         }
     }
 
-    private void omitted(String id, String reason) {
+    private List<String> topicsOf(List<Copy> copies) {
+        return copies.stream()
+                .map(copy -> round.image().topic(copy.topicId()).name())
+                .toList();
+    }
+
+    private void omitted(String id, Collection<String> topics, String reason) {
+        missing.add(id, topics, reason);
         report(
                 id,
                 "the link cannot copy this share group's start offsets, so it may skip or repeat jobs here: " + reason);

@@ -89,7 +89,7 @@ final class SourceGroups {
     }
 
     /** A redrive's group also goes with its queue. Without it, a redrive here would send the old letters again. */
-    private static CompletableFuture<List<String>> matching(
+    static CompletableFuture<List<String>> matching(
             LinkServices services, String link, String pattern, List<String> ids) {
         List<String> names = ids.stream().flatMap(RedriveGroups::withShareGroup).toList();
         return services.matching(link, pattern, names).thenApply(Set::copyOf).thenApply(matched -> ids.stream()

@@ -49,6 +49,9 @@ final class FailoverCommand implements Callable<Integer> {
             description = "Do not rewind groups. They skip the input whose output was not copied.")
     private boolean newestOffsets;
 
+    @Mixin
+    private WithoutGroupsOption withoutGroups;
+
     @Option(
             names = "--timeout-ms",
             converter = DurationArgument.Millis.class,
@@ -82,6 +85,7 @@ final class FailoverCommand implements Callable<Integer> {
                 out.println("Nothing was changed. Add --yes to do it.");
                 return 0;
             }
+            withoutGroups.check(before.link(name), planned);
             AlterMirrorResponse done = mirrors.alter(name, action, selection, false);
             done.warnings().stream()
                     .filter(warning -> !plan.warnings().contains(warning))

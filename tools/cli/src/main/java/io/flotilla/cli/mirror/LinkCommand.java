@@ -41,7 +41,7 @@ abstract class LinkCommand implements Runnable {
     @Option(
             names = "--groups",
             paramLabel = "REGEX",
-            description = "Copy the offsets and settings of the groups whose whole name matches; '' for none.")
+            description = "Copy the offsets and settings of the groups whose whole name matches; '' for none. A new link copies all.")
     private @Nullable String groups;
 
     @Option(

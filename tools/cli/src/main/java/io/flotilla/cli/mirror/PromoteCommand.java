@@ -58,6 +58,9 @@ final class PromoteCommand implements Callable<Integer> {
     @Option(names = "--without-state", description = "Promote although a Streams group lacks state topics.")
     private boolean withoutState;
 
+    @Mixin
+    private WithoutGroupsOption withoutGroups;
+
     @Option(
             names = "--hold",
             description = "Let producers move here and retry, but open no topic until you promote again.")
@@ -82,6 +85,7 @@ final class PromoteCommand implements Callable<Integer> {
         usage.requireAtMostOne("--cancel", "--hold", "--no-wait", "--timeout-ms");
         usage.requireAtMostOne("--cancel", "--allow-split-groups");
         usage.requireAtMostOne("--cancel", "--without-state");
+        usage.requireAtMostOne("--cancel", "--without-groups");
         usage.requirePositive("--timeout-ms", timeoutMs, Integer.MAX_VALUE);
         try (KafkaClient client = cluster.connect()) {
             Mirrors mirrors = new Mirrors(client);
@@ -112,6 +116,7 @@ final class PromoteCommand implements Callable<Integer> {
         MirrorStatus before = mirrors.status();
         if (yes) {
             refuseSplitGroups(before.link(name), plan.topics());
+            withoutGroups.check(before.link(name), before.unpromoted(plan.topics()));
             before.link(name).hazards().forEach(hazard -> MirrorCommand.warn(spec, hazard.message()));
             refuseMissingState(before.link(name), plan.topics());
             plan = mirrors.alter(name, action, Selection.ofTopics(topics), false);

@@ -129,7 +129,7 @@ class MirrorCommandTest extends CommandFixture {
     void promoteWaitsUntilTheTopicIsOpen() {
         reports(link(orders(0, 1)), link(orders(1, 1, copying(0, 5, 12))), link(orders(3, 1)));
 
-        assertThat(mirror("promote old --yes")).isZero();
+        assertThat(mirror("promote old --without-groups --yes")).isZero();
 
         assertThat(out()).containsSubsequence("Armed", "waiting for 7 records to be copied", "Promoted 1 topic");
     }
@@ -138,7 +138,7 @@ class MirrorCommandTest extends CommandFixture {
     void aTimeoutLeavesThePromotionArmed() {
         reports(link(orders(1, 1, copying(0, 5, 5))));
 
-        assertThat(mirror("promote old --yes --timeout-ms 1")).isEqualTo(1);
+        assertThat(mirror("promote old --without-groups --yes --timeout-ms 1")).isEqualTo(1);
 
         assertThat(err()).contains("waiting for the source's producers to stop", "The promotion stays armed");
         assertThat(kafka.requests(AlterMirrorRequest.class))
@@ -151,7 +151,7 @@ class MirrorCommandTest extends CommandFixture {
         reports(link(
                 orders(1, 1, copying(0, 9, 5).state((byte) 4).cause("diverged").problem("the source truncated"))));
 
-        assertThat(mirror("promote old --yes")).isEqualTo(1);
+        assertThat(mirror("promote old --without-groups --yes")).isEqualTo(1);
 
         assertThat(out()).contains("Problem: orders-0: stopped (diverged): the source truncated");
         assertThat(err()).contains("orders stopped copying", "flotilla mirror failover");

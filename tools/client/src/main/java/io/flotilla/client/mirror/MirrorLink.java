@@ -156,6 +156,16 @@ public record MirrorLink(
         return hazardsFor("missing_state", affected);
     }
 
+    /** Returns the groups that would get no position in one of these topics. */
+    public List<Hazard> groupsLeftBehind(List<String> promoted) {
+        return hazardsFor("missing_groups", Set.copyOf(promoted));
+    }
+
+    /** Whether the link copies only some groups or none, and has not looked for the others since it was paused or the metadata leader changed. */
+    public boolean mayLeaveUnknownGroups() {
+        return !deleted && !".*".equals(groupPattern) && (paused || lastSyncMs == null);
+    }
+
     private List<Hazard> hazardsFor(String kind, Set<String> affected) {
         return hazards.stream()
                 .filter(hazard ->
