@@ -47,7 +47,7 @@ final class MirrorCheckTest {
                     .containsEntry("scram-user", "[\"alice\"]")
                     .containsEntry("quota", "[\"user=alice (producer_byte_rate=1000000)\"]")
                     .containsKeys("topic-setting-ignored", "broker-setting-ignored")
-                    .doesNotContainKeys("broker-setting-refused", "old-source", "old-format", "delegation-tokens");
+                    .doesNotContainKeys("broker-setting-refused", "old-source", "delegation-tokens");
             assertThat(report.get("partitions").asInt()).isEqualTo(3);
             assertThat(report.get("disk").get("oneCopyBytes").asLong()).isGreaterThan(1000);
             assertThat(check("mirror", "check", "--source", source, "--topics", "absent"))

@@ -3,8 +3,8 @@ package io.flotilla.wire.fetched;
 import io.flotilla.wire.message.DigestMirrorResponse.Digest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
-import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.BatchFault;
+import io.flotilla.wire.record.ConvertingCursor;
 import io.flotilla.wire.record.FieldSink;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
@@ -96,24 +96,21 @@ public final class RecordDigests {
      * Digests the records of a {@code read_committed} fetch from offset {@code from}, below {@code limit}. A page has limits, so it may
      * end before the fetched records do.
      *
-     * @throws InvalidBatchException if the first batch is corrupt or of an old format; a later one ends the page
+     * @throws InvalidBatchException if the first batch is corrupt; a later one ends the page
      */
     public Page of(FetchResponse.Partition fetched, long from, long limit) {
         List<Digest> digests = new ArrayList<>();
         AbortedBatches aborted = new AbortedBatches(fetched);
-        BatchCursor cursor =
-                new BatchCursor().wrap(fetched.records() == null ? Unpooled.EMPTY_BUFFER : fetched.records());
+        ConvertingCursor cursor =
+                new ConvertingCursor(fetched.records() == null ? Unpooled.EMPTY_BUFFER : fetched.records());
         long next = from;
         pageBytes = 0;
         while (next < limit && digests.size() < MAX_PAGE_RECORDS && pageBytes < MAX_PAGE_BYTES) {
-            BatchCursor.Step step = cursor.next();
-            if (step == BatchCursor.Step.END || step == BatchCursor.Step.TRUNCATED) {
-                break;
-            }
+
             int before = digests.size();
             try {
-                if (step == BatchCursor.Step.MALFORMED) {
-                    throw new InvalidBatchException(cursor.fault(), "no batch of format version 2");
+                if (!cursor.next()) {
+                    break;
                 }
                 next = add(cursor.batch(), aborted.hides(cursor.batch()), next, limit, digests);
             } catch (InvalidBatchException e) {

@@ -1,8 +1,7 @@
 package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.wire.record.BatchFault;
+import io.flotilla.wire.record.ConvertingCursor;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
@@ -10,7 +9,7 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one partition's batches of one fetch, and appends them. Batches with records and markers keep their bytes. All other offsets
+ * Checks one partition's batches of one fetch, and appends them. Batches with records and markers keep their bytes, unless their format is older than 2. All other offsets
  * become empty batches: gaps, and the headers and emptied markers that a source's compaction leaves.
  */
 final class FetchedBatches {
@@ -30,7 +29,7 @@ final class FetchedBatches {
     /** Then the copy holds nothing that a missing tombstone or marker could decide. */
     private final boolean wasEmpty;
 
-    private final BatchCursor cursor = new BatchCursor();
+    private final ConvertingCursor cursor;
     private long appendedBytes;
     private boolean ended;
     private @Nullable Trouble trouble;
@@ -45,7 +44,7 @@ final class FetchedBatches {
         this.highWatermark = highWatermark;
         this.slices = (long) records.readableBytes() * MAX_PINNED_RATIO >= responseBytes;
         this.wasEmpty = wasEmpty;
-        cursor.wrap(records);
+        this.cursor = new ConvertingCursor(records);
     }
 
     /** Appends the next batch. Returns false after the last one that can be taken; the next fetch gets the rest again. */
@@ -53,14 +52,17 @@ final class FetchedBatches {
         if (ended) {
             return false;
         }
-        BatchCursor.Step step = cursor.next();
-        if (step == BatchCursor.Step.MALFORMED) {
-            trouble = cursor.fault() == BatchFault.OLD_MAGIC
-                    ? Trouble.oldFormat(copy.position())
-                    : Trouble.corrupt(copy.position(), "its header is malformed");
-        }
-        ended = step != BatchCursor.Step.BATCH || !append(cursor.batch());
+        ended = !next() || !append(cursor.batch());
         return !ended;
+    }
+
+    private boolean next() {
+        try {
+            return cursor.next();
+        } catch (InvalidBatchException e) {
+            trouble = Trouble.corrupt(copy.position(), String.valueOf(e.getMessage()));
+            return false;
+        }
     }
 
     long appendedBytes() {
@@ -145,6 +147,10 @@ final class FetchedBatches {
     }
 
     private ByteBuf bytesOf(RecordBatch batch) {
+        ByteBuf converted = cursor.converted();
+        if (converted != null) {
+            return converted;
+        }
         int size = batch.sizeInBytes();
         return slices
                 ? records.retainedSlice(batch.position(), size)

@@ -145,7 +145,9 @@ final class SourceProbe {
             partition.fail(Trouble.ofCode(error, partition.topicName()));
             return false;
         }
-        boolean compares = epochToAsk(partition) >= 0 && copy.offset() > 0;
+        // A Kafka partition that has only formats 0 and 1 knows no epoch, and so no epoch's end.
+        boolean epochless = partition.copy().lastEpoch() < 0 && end.endOffset() < 0;
+        boolean compares = epochToAsk(partition) >= 0 && copy.offset() > 0 && !epochless;
         if (start.offset() < 0 || (compares && end.endOffset() < 0)) {
             partition.fail(Trouble.unavailable("The source's leader cannot tell its offsets yet"));
             return false;

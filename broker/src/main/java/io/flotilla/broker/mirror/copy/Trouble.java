@@ -64,14 +64,6 @@ record Trouble(@Nullable String cause, String problem) {
                         + RAISE_AND_COPY_AGAIN);
     }
 
-    static Trouble oldFormat(long offset) {
-        return new Trouble(
-                "old-format",
-                "The source stores offset " + offset
-                        + " in message format 0 or 1, which Flotilla does not read. The copy"
-                        + " goes on once the source has deleted those records");
-    }
-
     static Trouble corrupt(long offset, String what) {
         return unavailable("The source's batch at offset " + offset + " is unusable: " + what
                 + ". If this lasts, move the partition's leader at the source");

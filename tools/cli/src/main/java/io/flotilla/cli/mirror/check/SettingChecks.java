@@ -129,14 +129,6 @@ final class SettingChecks {
                     "Bring the schemas (docs/develop/schemas.md), and turn validation on before you promote.",
                     topic.name());
         }
-        if (values.getOrDefault("message.format.version", "").matches("0\\.(8|9|10)\\b.*")) {
-            findings.add(
-                    Level.WARNING,
-                    "old-format-setting",
-                    "message.format.version is below 0.11. Brokers that obey it write records that a link cannot copy.",
-                    "Raise it at the source.",
-                    topic.name());
-        }
     }
 
     private static void checkMinInSync(Topic topic, String text, Findings findings) {
