@@ -10,6 +10,7 @@ data ClusterMirrorLinkRecord versions 0 flexible 0+
   retiredTopics   []string     # the link never copies these: deleted promoted topics, and topics that a return took to the source
   followed        bool tag 0   # a trial is on: `mirror return --follow` must keep the source current. Since format version 7
   returnProblem   string? = null tag 1   # why it does not, for the next metadata leader. Since format version 7
+  topicsToClose   []uuid tag 2 # mirrors that failed over while the source was away, until the link has closed their sources. Since format version 9
 
 # Deletes a link. Its mirror topics keep their records and their stage. Since format version 4.
 data ClusterMirrorLinkRemovalRecord versions 0 flexible 0+

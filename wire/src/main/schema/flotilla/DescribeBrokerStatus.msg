@@ -40,6 +40,7 @@ response
   cleanupPaused  bool        # log.cleanup.paused
   pausedGroups   []string    tag 0   # the first 100 groups with the setting `paused`
   clockProblem   string      tag 1   # how its clock disagrees with the others', also if it stays fit; empty if it agrees
+  closedTopics  []string tag 22 # the first 100 topics that a standby has closed after a failover
   strayLogs      []StrayLogs tag 2   # one for each working log directory that has any
     path         string      # of the log directory; absolute
     count        int32

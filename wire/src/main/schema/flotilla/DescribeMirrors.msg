@@ -48,7 +48,7 @@ response
         stableOffset  int64 = -1 tag 0 # the last stable offset here
         logStartOffset int64 = -1 tag 1
     hazards           []Hazard tag 0   # from the coordinating broker: what can give an application a wrong result
-      kind            string           # split_group, late_records, late_commits, return_behind, missing_schemas, waiting_topic, missing_denial, extra_acl, missing_groups, missing_topics, missing_state, missing_settings or repeated_jobs
+      kind            string           # split_group, open_source, late_records, late_commits, return_behind, missing_schemas, waiting_topic, missing_denial, extra_acl, missing_groups, missing_topics, missing_state, missing_settings or repeated_jobs
       name            string           # of the group or topic, or * for several
       message         string           # names it too, and says what to do
       topics          []string         # of split_group, missing_groups and missing_state: the mirrors whose promotion it fails

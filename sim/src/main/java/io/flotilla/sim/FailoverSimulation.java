@@ -1,10 +1,12 @@
 package io.flotilla.sim;
 
+import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.controller.MirrorAction;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.sim.FailoverPlan.Crash;
 import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.ledger.Deployment;
 import io.flotilla.sim.ledger.Ledger;
 import io.flotilla.sim.ledger.Loss;
 import io.flotilla.sim.oracles.Oracle;
@@ -25,7 +27,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs the {@link Ledger} on a primary, switches to a standby that lags behind it, and runs the ledger there. */
+/** Runs the {@link Ledger} on a primary, switches to a standby that lags behind it, and runs the ledger there. A primary that died returns with its producers. */
 @NullMarked
 public final class FailoverSimulation {
     private static final int PAUSE_MS = 500;
@@ -86,7 +88,8 @@ public final class FailoverSimulation {
     private void play() {
         world.keepBusy();
         setUp();
-        startClients(Subnet.PRIMARY);
+        Deployment producers = ledger.startProducers(target(Subnet.PRIMARY));
+        Deployment consumers = ledger.startConsumers(target(Subnet.PRIMARY));
         awaitCopiedGroups();
 
         if (random.nextBoolean()) {
@@ -99,17 +102,30 @@ public final class FailoverSimulation {
         crashIf(Crash.WHILE_COPYING);
         standby.pass(random.nextInt(500, 3_000));
 
-        ledger.stop();
-        if (plan.primaryDies() && kind != Switch.PROMOTION) {
+        consumers.stop();
+        boolean dies = plan.primaryDies() && kind != Switch.PROMOTION;
+        if (dies) {
+            ledger.strand(producers);
             primary.cluster.running().forEach(SimBroker::kill);
+        } else {
+            producers.stop();
         }
         crashIf(Crash.BEFORE_THE_FAILOVER);
         standby.pass(random.nextInt(500));
         open();
+        if (dies) {
+            restartPrimary();
+        }
         Loss loss = kind == Switch.PROMOTION ? Loss.NONE : new Loss(0, ledger.mark());
+        // The standby lacks whatever the primary acknowledges now, so the ledger would miss it.
+        standby.pass(2_000);
+        if (!dies && primary.cluster.running().stream().anyMatch(broker -> closedTopics(broker) > 0)) {
+            throw new SimulationFailure("the link has closed topics of a living primary", null);
+        }
+        producers.stop();
         primary.cluster.running().forEach(SimBroker::kill);
-
-        startClients(Subnet.STANDBY);
+        ledger.startProducers(target(Subnet.STANDBY));
+        ledger.startConsumers(target(Subnet.STANDBY));
         standby.pass(1_000);
         ledger.check(target(Subnet.STANDBY), loss);
     }
@@ -135,9 +151,22 @@ public final class FailoverSimulation {
         alter(request(MirrorAction.CREATE).topics(".*"));
     }
 
-    private void startClients(Subnet subnet) {
-        ledger.startProducers(target(subnet));
-        ledger.startConsumers(target(subnet));
+    /** The primary returns while its producers still retry. Returns once the link has closed it, and earlier writes have ended. */
+    private void restartPrimary() {
+        standby.pass(random.nextInt(2_000));
+        primary.heal();
+        ledger.awaitNone(() -> primary.cluster.all().stream()
+                .filter(broker -> closedTopics(broker) < Ledger.topics(1).size())
+                .map(broker -> "broker " + broker.id() + " of the old primary still takes writes")
+                .toList());
+        standby.pass(PAUSE_MS);
+    }
+
+    private static long closedTopics(SimBroker broker) {
+        return Ledger.topics(1).stream()
+                .map(topic -> broker.broker().image().topic(topic.name()))
+                .filter(topic -> topic != null && ClosedTopic.isClosed(topic.configs()))
+                .count();
     }
 
     private Ledger.Target target(Subnet subnet) {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -90,6 +91,35 @@ public final class MirrorLinkChanges {
         });
     }
 
+    /**
+     * Opens the selected mirrors at once.
+     *
+     * @param sourceLost whether the source has just failed to answer; the link then closes these topics there once it does
+     */
+    public Outcome<AlterMirrorResponse> failOver(
+            AlterMirrorRequest request, Predicate<String> selected, boolean sourceLost) {
+        return answer(request, () -> {
+            List<MirrorTopic> topics = select(request.link(), selected);
+            if (sourceLost) {
+                closeLater(request.link(), topics);
+            }
+            return failOver(request.link(), topics);
+        });
+    }
+
+    private void closeLater(String name, List<MirrorTopic> topics) {
+        MirrorLink link = state.mirrors.link(name);
+        List<UUID> ids = topics.stream()
+                .filter(topic -> topic.stage().copies())
+                .map(MirrorTopic::topicId)
+                .toList();
+        if (link != null && !ids.isEmpty() && state.features.allows(FormatGate.CLOSED_TOPICS)) {
+            put(link.withTopicsToClose(link.topicsToClose().plusAll(ids)));
+            warnings.add(
+                    "The source does not answer. If it is a Flotilla cluster, the link closes these topics there as soon as it does; keep the link until then");
+        }
+    }
+
     private Outcome<AlterMirrorResponse> answer(AlterMirrorRequest request, Supplier<List<String>> change) {
         MirrorLink link = state.mirrors.link(request.link());
         AlterMirrorResponse.Builder response =
@@ -120,7 +150,19 @@ public final class MirrorLinkChanges {
                             + "bootstrap.servers leads to this cluster, or to one with the same cluster.id; name another cluster");
         }
         MirrorLink known = state.mirrors.link(name);
-MirrorLink link = updated(new MirrorLink(name, sourceClusterId, ".*", defaultGroups(known), false, MirrorLink.UNLIMITED, false, TreePSet.empty(), null), request);
+        MirrorLink link = updated(
+                new MirrorLink(
+                        name,
+                        sourceClusterId,
+                        ".*",
+                        defaultGroups(known),
+                        false,
+                        MirrorLink.UNLIMITED,
+                        false,
+                        TreePSet.empty(),
+                        null,
+                        TreePSet.empty()),
+                request);
         if (known != null) {
             MirrorLink repeated = new MirrorLink(
                     name,
@@ -131,7 +173,8 @@ MirrorLink link = updated(new MirrorLink(name, sourceClusterId, ".*", defaultGro
                     link.bytesPerSecond(),
                     known.paused(),
                     known.retiredTopics(),
-                    known.trial());
+                    known.trial(),
+                    known.topicsToClose());
             if (!repeated.equals(known)) {
                 throw new Refusal(
                         ErrorCode.DUPLICATE_RESOURCE,
@@ -153,11 +196,11 @@ MirrorLink link = updated(new MirrorLink(name, sourceClusterId, ".*", defaultGro
     }
 
     /** Returns the groups of a request to create a link that names none. Repeating the request for a link without groups adds none. */
-public static @Nullable String defaultGroups(@Nullable MirrorLink known) {
-return known != null && known.groups() == null ? null : MirrorLink.ALL_GROUPS;
-}
+    public static @Nullable String defaultGroups(@Nullable MirrorLink known) {
+        return known != null && known.groups() == null ? null : MirrorLink.ALL_GROUPS;
+    }
 
-private static MirrorLink updated(MirrorLink link, AlterMirrorRequest request) {
+    private static MirrorLink updated(MirrorLink link, AlterMirrorRequest request) {
         if (request.bytesPerSecond() < MirrorLink.UNLIMITED || request.acls() < -1 || request.acls() > 1) {
             throw new Refusal(
                     ErrorCode.INVALID_REQUEST,
@@ -173,7 +216,8 @@ private static MirrorLink updated(MirrorLink link, AlterMirrorRequest request) {
                 request.bytesPerSecond() == 0 ? link.bytesPerSecond() : request.bytesPerSecond(),
                 link.paused(),
                 link.retiredTopics(),
-                link.trial());
+                link.trial(),
+                link.topicsToClose());
     }
 
     private void put(MirrorLink link) {
@@ -198,8 +242,13 @@ private static MirrorLink updated(MirrorLink link, AlterMirrorRequest request) {
 
     private List<String> delete(String name) {
         List<MirrorTopic> left = unpromoted(name);
-        if (state.mirrors.link(name) != null) {
+        MirrorLink link = state.mirrors.link(name);
+        if (link != null) {
             records.add(new ClusterMirrorLinkRemovalRecord(name));
+            if (!link.topicsToClose().isEmpty()) {
+                warnings.add(
+                        "The link has not closed all failed-over topics at its source, and never will; keep producers away from there");
+            }
         } else if (state.mirrors.topicsOf(name).isEmpty()) {
             warnings.add("There is no link " + name);
         }

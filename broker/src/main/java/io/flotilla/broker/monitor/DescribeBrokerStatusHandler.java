@@ -1,9 +1,11 @@
 package io.flotilla.broker.monitor;
 
+import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.request.Access;
@@ -24,7 +26,7 @@ import java.util.function.Supplier;
 /** DescribeBrokerStatus (32097), for the health check: what this broker knows about itself, such as its fitness and links. */
 public final class DescribeBrokerStatusHandler
         implements Handler<DescribeBrokerStatusRequest, DescribeBrokerStatusResponse> {
-    private static final int MAX_PAUSED_GROUPS = 100;
+    private static final int MAX_NAMES = 100;
 
     private final int nodeId;
     private final Supplier<DescribeBrokerStatusResponse.Builder> ownStatus;
@@ -76,6 +78,7 @@ public final class DescribeBrokerStatusHandler
                 .disks(disks.describe())
                 .links(links())
                 .pausedGroups(pausedGroups())
+                .closedTopics(closedTopics())
                 .cleanupPaused(cleanupPaused.getAsBoolean());
         return registry.get()
                 .map(limits -> limits.nearlyReached(context.principal(), context.permissions()))
@@ -96,11 +99,19 @@ public final class DescribeBrokerStatusHandler
                 .toList();
     }
 
+    private List<String> closedTopics() {
+        return metadata.image().topics().stream()
+                .filter(topic -> ClosedTopic.isClosed(topic.configs()))
+                .map(TopicInfo::name)
+                .limit(MAX_NAMES)
+                .toList();
+    }
+
     private List<String> pausedGroups() {
         MetadataImage image = metadata.image();
         return image.configuredGroups().stream()
                 .filter(id -> PauseSetting.of(image.groupConfigs(id)).indefinite())
-                .limit(MAX_PAUSED_GROUPS)
+                .limit(MAX_NAMES)
                 .toList();
     }
 }

@@ -161,7 +161,8 @@ class MetadataBudgetTest {
 
     @Test
     void aMirrorWhoseAclsDoNotFitOnlyRevokes() {
-        MirrorLink link = new MirrorLink("old", "source", ".*", null, true, -1, false, TreePSet.empty(), null);
+        MirrorLink link =
+                new MirrorLink("old", "source", ".*", null, true, -1, false, TreePSet.empty(), null, TreePSet.empty());
         Acl allowance = acl("alice", "a", Operation.READ);
         Acl denial = new Acl(allowance.pattern(), Principal.user("bob"), "*", Operation.READ, false);
         write(link.toRecord());

@@ -240,7 +240,8 @@ class CopiedOffsetsTest {
 
     @Test
     void theOffsetsOfAPromotedTopicStayWhileItsLinkExists() {
-        write(new MirrorLink("old", "source", ".*", null, false, -1, false, TreePSet.empty(), null).toRecord());
+        write(new MirrorLink("old", "source", ".*", null, false, -1, false, TreePSet.empty(), null, TreePSet.empty())
+                .toRecord());
         stage(MirrorStage.PROMOTED);
         bed.loop.advance(2 * GroupBed.RETENTION_MS);
 

@@ -140,7 +140,8 @@ final class RandomChanges {
                         random.nextBoolean(),
                         random.nextBoolean() ? List.of() : List.of("retired"),
                         true,
-                        random.nextBoolean() ? null : "behind");
+                        random.nextBoolean() ? null : "behind",
+                        List.of());
     }
 
     private Message aclChange() {

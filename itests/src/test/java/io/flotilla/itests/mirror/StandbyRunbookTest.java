@@ -83,7 +83,7 @@ final class StandbyRunbookTest {
         assertThat(refund).isGreaterThan(lost);
         standby.admin.out("acl delete --user leaver");
 
-        keepClientsOff();
+        restartOldPrimary();
         mirrorBack();
         standby.order(40, 50);
         switchBack();
@@ -148,11 +148,12 @@ final class StandbyRunbookTest {
         assertThat(next("mirror failover")).contains("Failed over");
     }
 
-    private void keepClientsOff() throws IOException {
-        open("Keep clients off the old primary");
-        next("mirror delete");
+    private void restartOldPrimary() throws IOException {
+        open("Restart the old primary");
         primary.start();
-        next("acl create");
+        String list = take("mirror reopen");
+        Await.untilAsserted(() -> assertThat(run(list)).contains("orders", "payments"));
+        next("mirror delete");
         primary.shop.cli().reading("stray\n").failure("produce orders");
     }
 
@@ -173,7 +174,6 @@ final class StandbyRunbookTest {
         open("Switch back");
         next("mirror promote");
         next("mirror delete");
-        next("acl delete");
     }
 
     /** Checks that each order has one count, and that the queue delivers exactly the orders that it has not finished. */

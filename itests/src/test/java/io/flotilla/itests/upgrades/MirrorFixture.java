@@ -245,7 +245,17 @@ final class MirrorFixture {
         }
         for (Message record : List.of(
                 new ClusterMirrorLinkRecord(
-                        "old", sourceClusterId, TOPICS, GROUP, true, RATE, false, List.of(RETIRED), false, null),
+                        "old",
+                        sourceClusterId,
+                        TOPICS,
+                        GROUP,
+                        true,
+                        RATE,
+                        false,
+                        List.of(RETIRED),
+                        false,
+                        null,
+                        List.of()),
                 new ClusterAclRecord(
                         false,
                         ResourceType.TOPIC.code(),

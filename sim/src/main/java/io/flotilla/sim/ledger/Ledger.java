@@ -81,6 +81,7 @@ public final class Ledger {
     private final List<Deployment> deployments = new ArrayList<>();
     private final Map<Subnet, ClientOracle> oracles = new EnumMap<>(Subnet.class);
     private final Set<SimClient> survivors = new HashSet<>();
+    private final List<Deployment> stranded = new ArrayList<>();
     private final List<SimClient> workers = new ArrayList<>();
     private final Consumed consumed = new Consumed();
 
@@ -158,6 +159,11 @@ public final class Ledger {
     /** Lets producers run through a recovery that loses their state. Brokers may refuse their writes, but must keep those that they acknowledge. */
     public void keepRunning(Deployment producers) {
         survivors.addAll(producers.clients());
+    }
+
+    /** Leaves producers on a primary that a standby replaces. Brokers may refuse their writes, also after they restart. */
+    public void strand(Deployment producers) {
+        stranded.add(producers);
     }
 
     /** Stops only the queue's workers, so that jobs wait. */
@@ -284,7 +290,9 @@ public final class Ledger {
 
         @Override
         public boolean hasOutlivedItsState(SimClient client) {
-            return survivors.contains(client);
+            return survivors.contains(client)
+                    || stranded.stream()
+                            .anyMatch(producers -> producers.clients().contains(client));
         }
     }
 }

@@ -23,7 +23,7 @@ public enum Excuse {
     SPLIT_TRANSACTION(1, "Copies of different moments, or producers that outlive a restore, leave half a transaction."),
     LOST_OUTPUT(5, "A forced recovery, or copies of different moments, lose results whose input's offset survives."),
     CLOSE_SNAPSHOTS(3, "After snapshots too close to tell apart, a record that only one of them has is lost."),
-    OUTLIVED_PRODUCER(1, "Brokers refuse a producer that kept running through a restore."),
+    OUTLIVED_PRODUCER(1, "Brokers refuse a producer that kept running through a restore or a failover."),
     FORGOTTEN_BATCH(1, "A late retry is out of order, because compaction or a snapshot removed its batch."),
     LOST_OBJECT(1, "A manifest names an object that the store has lost."),
     MERGE_SOURCE(50, "A merge replaced an object, which needs no undo list and may await its sweep."),

@@ -272,7 +272,10 @@ class MirrorOperationsTest extends MirrorScenario {
                     .anyMatch(copy -> copy != null && copy.highWatermark() == end)));
             cluster.run(1_000);
         }
-        assertPrompt(() -> alter(1, "kafka", FAIL_OVER));
+        long start = cluster.world.now();
+        alter(1, "kafka", FAIL_OVER);
+        // A failover gives its source 5 s to answer.
+        assertThat((cluster.world.now() - start) / SimWorld.MILLIS).isLessThan(5_000 + PROMPT_MS);
         assertPrompt(
                 () -> cluster.runUntil(() -> !replica(leader(STANDBY)).mirror().isClosed()));
     }

@@ -39,7 +39,7 @@ class ActionListTest {
             # They remove a replica only once the others have its records.
             cluster rebalance, cluster replicate, broker decommission, broker maintenance, broker empty-dir, partition move
             # They start or stop work. A promotion waits until nothing is missing, and a deleted link leaves its topics.
-            start, cluster stop, group resume, mirror pause, mirror resume, mirror promote, mirror delete, mirror end-trial
+            start, cluster stop, group resume, mirror pause, mirror resume, mirror promote, mirror delete, mirror end-trial, mirror reopen
             # They change no record and no offset.
             group alter, schema compatibility, schema mode, client subscription create, client subscription delete, user import
             user create, user delete, acl create, acl delete, quota create, quota delete, profile create, profile delete, profile login

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.clients.ConnectionUsage;
+import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -89,14 +90,10 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             boolean forbidden = info != null
                     && info.internal()
                     && (request.transactionalId() != null || !ADMIN_CLIENT_ID.equals(context.clientId()));
-            boolean reserved = allowed && info != null && image.isReserved(info);
+            ProduceResult refusal = allowed && info != null ? refusal(image, info) : null;
             for (ProduceRequest.Partition partition : topic.partitionData()) {
-                if (reserved) {
-                    answers.set(
-                            slot++,
-                            null,
-                            ProduceResult.failed(
-                                    ErrorCode.INVALID_TOPIC_EXCEPTION, SchemasTopic.RESERVED + "; use its REST API"));
+                if (refusal != null) {
+                    answers.set(slot++, null, refusal);
                     continue;
                 }
                 Partitions.Found found = !allowed
@@ -107,6 +104,17 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                 produce(context, info, partition, found, deadline, slot++, answers);
             }
         }
+    }
+
+    /** Returns why no producer may write to a topic, or null. Clients retry neither error. */
+    private static ProduceResult refusal(MetadataImage image, TopicInfo topic) {
+        if (image.isReserved(topic)) {
+            return ProduceResult.failed(
+                    ErrorCode.INVALID_TOPIC_EXCEPTION, SchemasTopic.RESERVED + "; use its REST API");
+        }
+        return ClosedTopic.isClosed(topic.configs())
+                ? ProduceResult.failed(ErrorCode.POLICY_VIOLATION, ClosedTopic.refusal(topic.name()))
+                : null;
     }
 
     private void produce(

@@ -20,6 +20,7 @@ public enum MirrorPolicy {
     OWN_TABLES("each cluster writes its own tables"),
     OWN_DURABILITY("it concerns the source's replicas; here a majority syncs every record"),
     OWN_VALIDATION("validation needs the schemas in this cluster's registry"),
+    OWN_FAILOVER("it closes only the cluster that a standby has replaced"),
     NO_EFFECT("it has no effect in Flotilla");
 
     private final @Nullable String whyNotCopied;
@@ -39,6 +40,6 @@ public enum MirrorPolicy {
 
     /** Whether a mirror has the setting only if its link copies it. */
     public boolean followsSource() {
-        return this == ALWAYS || this == IF_SET;
+        return this == ALWAYS || this == IF_SET || this == OWN_FAILOVER;
     }
 }

@@ -458,7 +458,8 @@ public final class TopicProperties {
     public static Stream<TopicProperty<?>> describing(Map<String, String> topic) {
         return Stream.concat(
                 BY_NAME.values().stream(),
-                UnlistedTopicProperties.OF_KAFKA_3.stream().filter(property -> topic.containsKey(property.name())));
+                Stream.concat(UnlistedTopicProperties.OF_KAFKA_3.stream(), Stream.of(UnlistedTopicProperties.CLOSED))
+                        .filter(property -> topic.containsKey(property.name())));
     }
 
     private static <T> TopicProperty<T> effective(MirrorPolicy mirror, Property<T> property, Synonym... synonyms) {

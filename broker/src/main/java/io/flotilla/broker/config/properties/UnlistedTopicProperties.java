@@ -29,12 +29,22 @@ public final class UnlistedTopicProperties {
                     .doc(Property.NO_EFFECT
                             + "use message.timestamp.before.max.ms and message.timestamp.after.max.ms.")));
 
+    /** Described only where set. */
+    public static final TopicProperty<Boolean> CLOSED = new TopicProperty<>(
+            Property.bool("failover.closed")
+                    .byDefault("false")
+                    .since(FormatGate.CLOSED_TOPICS)
+                    .guardsData()
+                    .doc("Refuse producers, because a standby has taken the topic over. The standby's link sets it."),
+            List.of(),
+            MirrorPolicy.OWN_FAILOVER);
+
     /** Internal in Kafka too. */
     private static final TopicProperty<Integer> SEGMENT_BYTES = unlisted(Property.integer("internal.segment.bytes")
             .doc(Property.NO_EFFECT + "segment.bytes can be as small as 16384."));
 
     static final Map<String, TopicProperty<?>> BY_NAME = Stream.concat(
-                    OF_KAFKA_3.stream(), Stream.of(IMPLICIT, SEGMENT_BYTES))
+                    OF_KAFKA_3.stream(), Stream.of(IMPLICIT, CLOSED, SEGMENT_BYTES))
             .collect(Collectors.toUnmodifiableMap(TopicProperty::name, property -> property));
 
     private UnlistedTopicProperties() {}

@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata.mirror;
 
+import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.config.properties.MirrorPolicy;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
@@ -70,6 +71,10 @@ public record MirroredSettings(
                 wanted.put(name, value);
             }
         });
+        if (ClosedTopic.isClosed(current)) {
+            // A former primary that mirrors back must open at its promotion, and leaving the setting out would keep it.
+            wanted.put(ClosedTopic.NAME, "false");
+        }
         return wanted;
     }
 
@@ -97,7 +102,7 @@ public record MirroredSettings(
     private static String advice(MirrorPolicy policy) {
         return switch (policy) {
             case OWN_VALIDATION -> "bring the schemas, and set it on the mirror before you promote it";
-            case NO_EFFECT -> "nothing to do";
+            case NO_EFFECT, OWN_FAILOVER -> "nothing to do";
             default -> SET_IT;
         };
     }

@@ -162,8 +162,9 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
 
     private CompletableFuture<AlterMirrorResponse> apply(
             MirrorAction action, AlterMirrorRequest request, Predicate<String> selected) {
-        return Failover.movesGroups(request, services.image())
-                ? new Failover(services, links, request, selected).run()
+        return action == MirrorAction.FAILOVER && !request.dryRun()
+                ? links.isSourceLost(request.link(), selected)
+                        .thenCompose(lost -> new Failover(services, links, request, selected, lost).run())
                 : services.run(controller -> controller.mirrorLinks().apply(action, request, selected));
     }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.broker.mirror.link;
 
-import io.flotilla.broker.controller.MirrorAction;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -35,14 +34,14 @@ import java.util.stream.Stream;
  * mirrors are opening. No failure can therefore leave a group ahead of what the operator chose.
  *
  * @param selected takes a topic's name
+ * @param sourceLost whether the source has just failed to answer
  */
-record Failover(LinkServices services, Links links, AlterMirrorRequest request, Predicate<String> selected) {
-    /** Whether the request is a failover that may have to move groups. */
-    static boolean movesGroups(AlterMirrorRequest request, MetadataImage image) {
-        return request.action() == MirrorAction.FAILOVER.code()
-                && !request.dryRun()
-                && copiesSafeOffsets(image, request.link());
-    }
+record Failover(
+        LinkServices services,
+        Links links,
+        AlterMirrorRequest request,
+        Predicate<String> selected,
+        boolean sourceLost) {
 
     /** A deleted link may have copied groups. */
     static boolean copiesSafeOffsets(MetadataImage image, String name) {
@@ -51,6 +50,9 @@ record Failover(LinkServices services, Links links, AlterMirrorRequest request, 
     }
 
     CompletableFuture<AlterMirrorResponse> run() {
+        if (!copiesSafeOffsets(services.image(), request.link())) {
+            return services.run(controller -> controller.mirrorLinks().failOver(request, selected, sourceLost));
+        }
         return links.runAlone(
                 request.link(),
                 round -> request.newestOffsets()
@@ -140,7 +142,7 @@ record Failover(LinkServices services, Links links, AlterMirrorRequest request, 
         return services.run(controller -> {
             // Another leader's round may have undone the rewind.
             return controller.term() == Links.termOf(round)
-                    ? controller.mirrorLinks().apply(MirrorAction.FAILOVER, request, selected)
+                    ? controller.mirrorLinks().failOver(request, selected, sourceLost)
                     : Outcome.read(AlterMirrorResponse.builder()
                             .errorCode(ErrorCode.NOT_CONTROLLER.code())
                             .errorMessage("The metadata leader changed during the failover; repeat it")

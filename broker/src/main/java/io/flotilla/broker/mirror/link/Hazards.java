@@ -17,13 +17,14 @@ final class Hazards {
     /** In the order of importance. */
     enum Kind {
         SPLIT_GROUP,
+        OPEN_SOURCE,
         LATE_RECORDS,
         LATE_COMMITS,
         MISSING_SCHEMAS,
         WAITING_TOPIC,
         MISSING_DENIAL,
         MISSING_GROUPS,
-MISSING_TOPICS,
+        MISSING_TOPICS,
         MISSING_STATE,
         MISSING_SETTINGS,
         REPEATED_JOBS,

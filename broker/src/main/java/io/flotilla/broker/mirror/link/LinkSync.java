@@ -33,6 +33,7 @@ final class LinkSync {
     private final LinkServices services;
     private final String sourceClusterId;
     private final SourceCluster source;
+    private final SourceClosing closing;
     private final Draining draining = new Draining();
     private final GroupSettingSync groupSettings = new GroupSettingSync();
     private final SafeOffsets safeOffsets = new SafeOffsets(List.of());
@@ -54,6 +55,11 @@ final class LinkSync {
         this.services = services;
         this.sourceClusterId = link.sourceClusterId();
         this.source = services.source(link.name(), sourceClusterId);
+        this.closing = new SourceClosing(services, source);
+    }
+
+    SourceClosing closing() {
+        return closing;
     }
 
     /** Any thread. */
@@ -68,6 +74,7 @@ final class LinkSync {
     /** Starts a round if none runs, and the interval has passed or a link or mirror has changed. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
     void poll(MetadataImage image, MirrorLink link, Supplier<CompletableFuture<Long>> nextRound) {
+        closing.poll(link);
         if (running || !isDue(image.mirrors(), link)) {
             return;
         }

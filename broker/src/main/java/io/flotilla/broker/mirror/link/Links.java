@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.LinkReports;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,13 +67,16 @@ public final class Links implements LinkReports {
         }
         LinkSync sync = syncs.get(link);
         Report last = sync == null ? LinkSync.UNKNOWN : sync.status();
+        List<DescribeMirrorsResponse.Hazard> refusals =
+                sync == null ? List.of() : sync.closing().refusals();
         return new Report(
                 last.problem(),
                 last.lastSyncMs(),
                 last.copiedGroups(),
                 Stream.concat(openings.notices(link).stream(), last.notices().stream())
                         .toList(),
-                Stream.concat(trials.hazard(link).stream(), last.hazards().stream())
+                Stream.of(trials.hazard(link).stream().toList(), refusals, last.hazards())
+                        .flatMap(List::stream)
                         .toList());
     }
 
@@ -111,6 +116,17 @@ public final class Links implements LinkReports {
     /** See {@link LinkSync#refresh}. On the metadata loop. */
     CompletableFuture<Void> refresh(MirrorLink link) {
         return syncOf(link).refresh();
+    }
+
+    /** Whether a failover of the selected mirrors must close them at the source later. On the metadata loop. */
+    CompletableFuture<Boolean> isSourceLost(String name, Predicate<String> selected) {
+        MetadataImage image = services.image();
+        MirrorLink link = image.mirrors().link(name);
+        return link == null || !image.features().allows(FormatGate.CLOSED_TOPICS)
+                ? CompletableFuture.completedFuture(false)
+                : syncOf(link)
+                        .closing()
+                        .isSourceLost(topic -> selected.test(topic) && TopicSync.isOwn(image, name, topic));
     }
 
     private LinkSync syncOf(MirrorLink link) {

@@ -41,7 +41,8 @@ abstract class LinkCommand implements Runnable {
     @Option(
             names = "--groups",
             paramLabel = "REGEX",
-            description = "Copy the offsets and settings of the groups whose whole name matches; '' for none. A new link copies all.")
+            description =
+                    "Copy the offsets and settings of the groups whose whole name matches; '' for none. A new link copies all.")
     private @Nullable String groups;
 
     @Option(
@@ -54,7 +55,7 @@ abstract class LinkCommand implements Runnable {
     @Option(names = "--dry-run", description = "Check the source, show the topics that match, and change nothing.")
     private boolean dryRun;
 
-    @Command(name = "create", description = "Create a link, and start copying. It only reads from the source.")
+    @Command(name = "create", description = "Create a link, and start copying.")
     static final class Create extends LinkCommand {
         @Option(names = "--topics", paramLabel = "REGEX", required = true, description = TOPICS)
         private String topics;

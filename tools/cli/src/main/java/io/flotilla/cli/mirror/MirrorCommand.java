@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
             PromoteCommand.class,
             FailoverCommand.class,
             RecopyCommand.class,
+            ReopenCommand.class,
             ReturnCommand.class,
         })
 public final class MirrorCommand implements Runnable {

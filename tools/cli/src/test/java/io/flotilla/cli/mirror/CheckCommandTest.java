@@ -10,13 +10,8 @@ import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
-import io.flotilla.wire.message.FetchRequest;
-import io.flotilla.wire.message.FetchResponse;
-import io.flotilla.wire.message.ListOffsetsRequest;
-import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +56,11 @@ class CheckCommandTest extends CommandFixture {
             assertThat(little.findValuesAsText("advice").toString())
                     .contains("DESCRIBE on the cluster", "DESCRIBE_CONFIGS on these topics")
                     .contains("`flotilla acl create --user guest --operation DESCRIBE --cluster`")
-                    .contains("`flotilla acl create --user guest --operation READ --topic TOPIC`");
+                    .contains("`flotilla acl create --user guest --operation READ --topic TOPIC`")
+                    .contains("`flotilla acl create --user guest --operation ALTER_CONFIGS --topic TOPIC`");
+
+            run(0, "acl create --user guest --topic orders --operation read,alter_configs" + admin);
+            assertThat(findings(json(1, check + login("guest")))).noneMatch(line -> line.startsWith("problem"));
 
             run(1, "mirror check --source " + source.address());
             assertThat(err()).contains("requires a login", "--source-config");
@@ -82,7 +81,7 @@ class CheckCommandTest extends CommandFixture {
                 .contains("5002 topics", "2 replicas survive no failure", "and 4994 more")
                 .contains("log.message.timestamp.after.max.ms=9223372036854775807", "offsets.retention.minutes=1440")
                 .contains("PROBLEM: With delete.retention.ms=100,")
-                .contains("a.b and a_b", "before Kafka 0.11, which a link cannot copy.\n  t7-0\n")
+                .contains("a.b and a_b")
                 .contains("does not copy the topic setting vendor.magic", "These topics are tiered")
                 .contains("Delegation tokens", "Flotilla loads no plugin classes.\n  create.topic.policy.class.name")
                 .contains("no effect here.\n  zookeeper.connect", "UNCHECKED: Could not read ACLs");
@@ -121,31 +120,6 @@ class CheckCommandTest extends CommandFixture {
                         request.resources().stream()
                                 .map(CheckCommandTest::settings)
                                 .toList()));
-        old.on(
-                ApiKey.LIST_OFFSETS,
-                ListOffsetsRequest.class,
-                request -> new ListOffsetsResponse(
-                        0,
-                        names.stream()
-                                .map(name -> new ListOffsetsResponse.Topic(
-                                        name,
-                                        List.of(new ListOffsetsResponse.Partition(
-                                                0, (short) 0, -1, 0, name.equals("t7") ? -1 : 0))))
-                                .toList()));
-        // Offset, length, CRC and magic 1, and an empty message.
-        byte[] legacy = Unpooled.buffer(34)
-                .writeLong(0)
-                .writeInt(22)
-                .writeInt(0)
-                .writeByte(1)
-                .array();
-        old.on(ApiKey.FETCH, FetchRequest.class, request -> FetchResponse.builder()
-                .responses(List.of(FetchResponse.Topic.builder()
-                        .partitions(List.of(FetchResponse.Partition.builder()
-                                .records(Unpooled.wrappedBuffer(legacy))
-                                .build()))
-                        .build()))
-                .build());
     }
 
     private static DescribeConfigsResponse.Resource settings(DescribeConfigsRequest.Resource resource) {

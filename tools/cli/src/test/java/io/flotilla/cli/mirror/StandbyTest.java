@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two clusters swap roles, and keep their schemas, rights and settings. */
 @Tag("ci")
@@ -60,7 +62,7 @@ class StandbyTest {
                         "remote.log.storage.system.enable",
                         "true",
                         "remote.storage.url",
-                        Files.createDirectory(dir.resolve(name + "-store"))
+                        Files.createDirectories(dir.resolve(name + "-store"))
                                 .toUri()
                                 .toString(),
                         "authorizer.class.name",
@@ -221,6 +223,100 @@ class StandbyTest {
         assertThat(must(primary, "mirror recopy standby --yes")).contains("the source's topic is the outdated one");
         assertThat(must(primary, "consume orders --from-beginning --until-end").lines())
                 .containsExactly("there", "back");
+    }
+
+    @Test
+    void aLinkWithoutOptionsCopiesTheGroupsOfItsTopics() {
+        createGroup("orders", "billing");
+        must(standby, "mirror create primary --topics orders");
+        await(standby, "topic list", "orders");
+
+        must(standby, "mirror promote primary --yes");
+
+        assertThat(must(standby, "consume orders --group billing --max-messages 1 --timeout-ms 30000"))
+                .contains("waiting")
+                .doesNotContain("done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"promote", "failover"})
+    void leavingAGroupBehindNeedsConsent(String action) {
+        createGroup("orders", "billing");
+        createGroup("payments", "audit");
+        must(standby, "mirror create primary --topics orders|payments --groups audit");
+        await(standby, "mirror status primary", "group billing would start here without a position in orders");
+
+        Result refused = run(standby, "mirror " + action + " primary --yes", "");
+        assertThat(refused.exit()).isOne();
+        assertThat(refused.output()).contains("group billing", "--without-groups");
+        assertThat(run(standby, "produce orders", "early\n").output()).contains("read-only mirror");
+
+        must(standby, "mirror " + action + " primary --topics payments --yes");
+        must(standby, "mirror " + action + " primary --without-groups --yes");
+    }
+
+    @Test
+    void aLinkThatCannotTellWhichGroupsItLeavesBehindNeedsConsent() throws Exception {
+        createGroup("orders", "billing");
+        must(standby, "mirror create primary --topics orders --groups=");
+        assertThat(must(standby, "mirror create primary --topics orders")).contains("Created");
+        await(standby, "mirror status primary", "group billing");
+        primary.close();
+        standby.close();
+        standby = start("standby", standby.address(), "primary", primary.address());
+
+        assertThat(run(standby, "mirror failover primary --yes", "").output())
+                .contains("cannot tell", "--without-groups");
+        must(standby, "mirror failover primary --without-groups --yes");
+    }
+
+    @Test
+    void aPrimaryThatReturnsIsClosedUntilItIsReopenedOrPromoted() throws Exception {
+        register(primary, "Order");
+        must(primary, "topic create orders -p 1");
+        must(primary, "topic create payments -p 1");
+        must(primary, "topic create local -p 1");
+        must(standby, "mirror create primary --topics orders|payments|_schemas");
+        await(standby, "schema list", "Order");
+        await(standby, "topic list", topics -> topics.contains("orders") && topics.contains("payments"));
+        pause();
+        primary.close();
+        assertThat(must(standby, "mirror failover primary --yes")).contains("closes these topics there");
+        standby.close();
+        standby = start("standby", standby.address(), "primary", primary.address());
+        primary = start("primary", primary.address(), "standby", standby.address());
+
+        await(primary, "cluster health", "refuse writes: _schemas, orders, payments");
+        assertThat(run(primary, "produce orders", "late\n").output()).contains("a standby has taken it over");
+        assertThat(run(primary, "produce local", "kept\n").exit()).isZero();
+        assertThat(must(primary, "mirror reopen")).contains("orders, payments", "Nothing was changed");
+        must(primary, "mirror reopen --topics payments --yes");
+
+        must(primary, "mirror create standby --topics orders");
+        must(primary, "mirror promote standby --yes");
+        produce(primary, "back\n", 0);
+        assertThat(run(primary, "produce payments", "reopened\n").exit()).isZero();
+    }
+
+    @Test
+    void aDrillAgainstALivingPrimaryClosesNothing() {
+        must(primary, "topic create orders -p 1");
+        must(standby, "mirror create primary --topics orders");
+        await(standby, "topic list", "orders");
+
+        assertThat(must(standby, "mirror failover primary --yes")).doesNotContain("closes these topics");
+
+        produce(primary, "late\n", 0);
+        await(standby, "mirror status primary", "beyond the promotion");
+        produce(primary, "later\n", 0);
+    }
+
+    /** Creates a topic on the primary, with one record that the group has read and one that waits. */
+    private void createGroup(String topic, String group) {
+        must(primary, "topic create " + topic + " -p 1");
+        assertThat(run(primary, "produce " + topic, "done\n").exit()).isZero();
+        must(primary, "group seek " + group + " --create consumer --to-end --topic " + topic);
+        assertThat(run(primary, "produce " + topic, "waiting\n").exit()).isZero();
     }
 
     private void pause() {

@@ -104,6 +104,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "New topics, settings and group offsets wait. Fix the cause, or delete a link that is no longer needed."),
         MIRROR_SOURCE_IN_USE(
                 Severity.WARNING, "Move the source's clients, and then delete the link; see docs/start/migration.md."),
+        TOPIC_CLOSED(
+                Severity.WARNING,
+                "Move the clients to the standby and mirror back, or run `flotilla mirror reopen`; see docs/operate/standby.md."),
         MIRROR_GROUP_SPLIT(Severity.WARNING, "They process records twice. `flotilla mirror status` says what to do."),
         MIRROR_INCOMPLETE(Severity.WARNING, "A failover would lack them. `flotilla mirror status` says what to do."),
         MIRROR_RETURN_BEHIND(

@@ -52,6 +52,7 @@ public record Health(List<Finding> findings) {
             BackupChecks::alerts,
             RegistryChecks::limits,
             MirrorChecks::links,
+            MirrorChecks::closedTopics,
             TableChecks::tables);
 
     /** The worst finding, in a word. */

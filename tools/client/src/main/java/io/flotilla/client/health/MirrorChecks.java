@@ -20,6 +20,18 @@ final class MirrorChecks {
                 .flatMap(MirrorChecks::link);
     }
 
+    static Stream<Finding> closedTopics(ClusterState cluster) {
+        List<String> names = cluster.brokers().stream()
+                .flatMap(broker -> broker.status().closedTopics().stream())
+                .distinct()
+                .toList();
+        return names.isEmpty()
+                ? Stream.empty()
+                : Stream.of(new Finding(
+                        Kind.TOPIC_CLOSED,
+                        "A standby has taken over, so these topics refuse writes: " + String.join(", ", names)));
+    }
+
     private static Stream<Finding> link(MirrorLink link) {
         String name = "Mirror link " + link.name();
         Stream<Finding> own = link.paused()
@@ -40,6 +52,11 @@ final class MirrorChecks {
                                 "late_commits",
                                 Kind.MIRROR_SOURCE_IN_USE,
                                 "groups have read promoted topics at the source"),
+                        hazards(
+                                link,
+                                "open_source",
+                                Kind.MIRROR_SOURCE_IN_USE,
+                                "the source refuses to close topics that failed over"),
                         hazards(link, "split_group", Kind.MIRROR_GROUP_SPLIT, "groups have worked on both clusters"),
                         hazards(link, "waiting_topic", Kind.MIRROR_INCOMPLETE, "topics have no mirror"),
                         hazards(link, "missing_denial", Kind.MIRROR_INCOMPLETE, "denials are not copied"),

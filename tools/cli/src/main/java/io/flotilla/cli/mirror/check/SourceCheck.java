@@ -1,5 +1,6 @@
 package io.flotilla.cli.mirror.check;
 
+import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.broker.mirror.rules.MirroredTopics;
 import io.flotilla.broker.mirror.rules.SourceVersions;
 import io.flotilla.cli.mirror.check.Findings.Level;
@@ -53,13 +54,16 @@ public final class SourceCheck {
         Source source = open(client, selected.topics(), versions);
         checkVersions(versions, source.findings());
         TopicChecks.run(source);
+        if (new Mirrors(client).obstacle().isEmpty()) {
+            TopicChecks.checkClosing(source);
+        }
         SettingChecks.checkTopics(source, fraction -> progress.at(0.1 + 0.4 * fraction, "topic settings"));
         progress.at(0.5, "broker settings");
         SettingChecks.checkBrokers(source);
         progress.at(0.6, "ACLs, users, quotas and groups");
         AccessChecks.run(source);
         GroupChecks.run(source, selected);
-        FormatCheck.run(source, fraction -> progress.at(0.7 + 0.2 * fraction, "message formats"));
+
         progress.at(0.9, "sizes");
         int sourceBrokers = source.cluster().brokers().size();
         return new Report(

@@ -45,9 +45,26 @@ final class TopicChecks {
         checkNames(source.topics(), findings);
     }
 
+    /** For a Flotilla source, whose topics a link closes after a failover. */
+    static void checkClosing(Source source) {
+        source.topics().stream()
+                .filter(topic -> topic.errorCode() == ErrorCode.NONE.code() && !may(Operation.ALTER_CONFIGS, topic))
+                .forEach(topic -> source.findings()
+                        .add(
+                                Level.PROBLEM,
+                                "missing-right",
+                                "The user may not close these topics, so after a failover they would take records that nobody reads.",
+                                source.grant(Source.onEachTopic(Right.Operation.ALTER_CONFIGS)),
+                                topic.name()));
+    }
+
     static boolean mayRead(Topic topic) {
+        return may(Operation.READ, topic);
+    }
+
+    private static boolean may(Operation operation, Topic topic) {
         int operations = topic.topicAuthorizedOperations();
-        return operations == UNKNOWN_OPERATIONS || (operations & (1 << Operation.READ.code())) != 0;
+        return operations == UNKNOWN_OPERATIONS || (operations & (1 << operation.code())) != 0;
     }
 
     /** The smallest, because a partition has more replicas while it moves. */
