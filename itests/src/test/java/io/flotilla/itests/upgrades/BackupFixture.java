@@ -25,6 +25,7 @@ final class BackupFixture {
         cli.out("topic create " + TOPIC + " -p 1 -c backup.enable=true -c retention.ms=-1");
         cli.out("produce " + TOPIC);
         awaitSaved(cli, TOPIC);
+        Await.untilAsserted(() -> assertThat(cli.out("backup verify " + TOPIC)).contains("intact"));
         cli.out("topic delete " + TOPIC);
         Await.untilAsserted(() -> cli.out("topic restore " + TOPIC));
         awaitSaved(cli, TOPIC);

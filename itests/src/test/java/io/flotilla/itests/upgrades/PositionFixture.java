@@ -1,6 +1,7 @@
 package io.flotilla.itests.upgrades;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.itests.harness.Await;
@@ -16,17 +17,20 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
-/** What data directories hold from format version 9 on: a job in a built-in dead-letter topic, and positions with their terms. */
+/** What data directories hold from format version 9 on: a job in a built-in dead-letter topic, a closed topic, and positions with their terms. */
 record PositionFixture(Clients clients) {
     static final int SINCE_FORMAT = 9;
 
     private static final String JOBS = FeatureFixture.TOPIC_PREFIX + "kept";
+    private static final String CLOSED = FeatureFixture.TOPIC_PREFIX + "closed";
     private static final String WORKERS = "releasing-workers";
 
     void write() throws Exception {
         Cli cli = new Cli(clients);
         cli.out("topic create " + JOBS + " -p 1 -c retention.ms=-1");
+        cli.out("topic create " + CLOSED + " -p 1 -c failover.closed=true");
         clients.produce(new TopicPartition(JOBS, 0), "job");
         try (KafkaShareConsumer<String, String> worker =
                 new ShareConsumers(clients, WORKERS, JOBS).configure(Map.of()).join()) {
@@ -44,6 +48,8 @@ record PositionFixture(Clients clients) {
         cli.out("topic trim " + JOBS + " --all");
         cli.out("group redrive " + WORKERS + " --yes");
         assertThat(Clients.values(clients.consumeAll(JOBS))).containsExactly("job");
+        assertThatThrownBy(() -> clients.produce(new TopicPartition(CLOSED, 0), "late"))
+                .hasRootCauseInstanceOf(PolicyViolationException.class);
     }
 
     static void assertStored(Path data) throws IOException {
