@@ -82,6 +82,9 @@ final class GroupEvents implements GroupListener {
         }
         shard.groupChanged();
         role = newRole;
+        if (replica.elected && newRole != Role.LEADER) {
+            replica.steppedDownNanos = shard.clock().nanoTime();
+        }
         replica.elected = newRole == Role.LEADER;
         replica.term = newTerm;
         if (leader == RaftCore.NO_NODE && replica.leaderId != RaftCore.NO_NODE) {

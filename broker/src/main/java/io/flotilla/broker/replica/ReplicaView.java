@@ -47,6 +47,9 @@ public abstract class ReplicaView implements LedPartition {
     /** When {@link #leaderId} last became -1. Written before it. */
     volatile long leaderLostNanos;
 
+    /** When {@link #elected} last became false. Written before it; 0 if this replica has never led. */
+    volatile long steppedDownNanos;
+
     volatile boolean redirectsConsumers;
     volatile boolean elected;
     volatile boolean leading;
@@ -146,6 +149,11 @@ public abstract class ReplicaView implements LedPartition {
     /** Whether this replica knows no leader, and lost the last one or was opened less than so many nanoseconds ago. */
     public final boolean lostLeaderWithin(long nanos) {
         return leaderId < 0 && shard.clock().nanoTime() - leaderLostNanos < nanos;
+    }
+
+    /** Whether this replica has stopped leading less than so many nanoseconds ago. */
+    public final boolean steppedDownWithin(long nanos) {
+        return steppedDownNanos != 0 && shard.clock().nanoTime() - steppedDownNanos < nanos;
     }
 
     /** Whether this follower sends its consumers to the leader, because it lags, its link is congested or its broker is unfit. */

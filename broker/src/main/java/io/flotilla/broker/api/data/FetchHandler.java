@@ -91,7 +91,11 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId(), context.listener());
             int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
             FetchSession.Reader reader = new FetchSession.Reader(
-                    context.requester(), !request.rackId().isEmpty(), nearer, readCommitted);
+                    context.requester(),
+                    !request.rackId().isEmpty(),
+                    nearest.isNear(partitions.image(), request.rackId()),
+                    nearer,
+                    readCommitted);
             int minBytes = Math.min(request.minBytes(), maxBytes);
             boolean waits = minBytes > 0 && opened.session().size() > 0;
             return waiting.run(

@@ -43,6 +43,7 @@ final class FetchPart {
     private final Partitions.Found found;
     private final boolean readCommitted;
     private final boolean hasRack;
+    private final boolean isNear;
     private final NodeSet nearer;
     private ErrorCode error = ErrorCode.NONE;
     /** The high watermark that was looked at; what is committed past it is news. */
@@ -91,6 +92,7 @@ final class FetchPart {
         this.found = found;
         this.readCommitted = reader.readCommitted();
         this.hasRack = reader.hasRack();
+        this.isNear = reader.isNear();
         this.nearer = nearer;
     }
 
@@ -434,9 +436,14 @@ final class FetchPart {
                 : NearestReplica.LEADER;
     }
 
-    /** Whether the last known leader may be dead. The error then stays, or kafkajs would wait for that broker for minutes. */
-    private boolean mayBeElecting() {
-        return found.replica() != null && found.replica().lostLeaderWithin(ELECTION_NANOS);
+    /**
+     * Whether the leader is changing. The error then stays, which makes kafkajs refresh its metadata. Without one it would keep to the
+     * named broker for minutes, even if that is dead or stops next.
+     */
+    private boolean isLeaderChanging() {
+        ReplicaView replica = found.replica();
+        return replica != null
+                && (replica.lostLeaderWithin(ELECTION_NANOS) || replica.steppedDownWithin(ELECTION_NANOS));
     }
 
     /** The answer of broker {@code nodeId} in a version of the response. */
@@ -461,9 +468,9 @@ final class FetchPart {
                 .highWatermark(-1)
                 .preferredReadReplica(returnTo == NearestReplica.LEADER ? readFrom : returnTo)
                 .records(records);
-        if (returnTo != NearestReplica.LEADER && !mayBeElecting()) {
+        if (returnTo != NearestReplica.LEADER && isNear && !isLeaderChanging()) {
             // Only this moves every client: kafkajs drops a response with an error, and franz-go stays unless a replica
-            // is named.
+            // is named. A consumer from another rack took this broker for the leader, so it needs the error.
             return answer.errorCode(ErrorCode.NONE.code()).build();
         }
         if (error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE) {

@@ -36,10 +36,11 @@ final class FetchSession {
      * Who fetches, and how.
      *
      * @param hasRack whether the consumer names its rack
+     * @param isNear whether this broker is in that rack
      * @param nearer brokers nearer to the consumer than this one
      * @param readCommitted whether to stop at the last stable offset
      */
-    record Reader(Requester requester, boolean hasRack, NodeSet nearer, boolean readCommitted) {}
+    record Reader(Requester requester, boolean hasRack, boolean isNear, NodeSet nearer, boolean readCommitted) {}
 
     private static final Comparator<SessionPartition> BY_TURN = Comparator.comparingLong(partition -> partition.turn);
 

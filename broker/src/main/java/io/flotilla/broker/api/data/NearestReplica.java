@@ -25,6 +25,12 @@ public final class NearestReplica {
         return nodeId;
     }
 
+    /** Whether this broker is in a consumer's rack. */
+    boolean isNear(MetadataImage image, String rack) {
+        BrokerInfo self = rack.isEmpty() ? null : image.brokers().get(nodeId);
+        return self != null && rack.equals(self.rack());
+    }
+
     /**
      * The brokers in a consumer's rack that have its listener; none when this broker is one of them.
      *

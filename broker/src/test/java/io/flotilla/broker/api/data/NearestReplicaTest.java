@@ -281,6 +281,15 @@ class NearestReplicaTest {
     }
 
     @Test
+    void aConsumerThatTookTheBrokerForTheLeaderGetsTheErrorThatRefreshesItsMetadata() {
+        assertServed(only(fetch(follower, request(leader, 0))), "0:a");
+        fallBehind();
+        assertThat(only(fetch(follower, request(leader, 0))).errorCode())
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
+        cluster.broker(follower).releaseDisk();
+    }
+
+    @Test
     void aClientWithoutARackGetsWhatALaggingFollowerHasBeforeItIsSentBack() {
         assertServed(only(fetch(follower, request(follower, 0).rackId(""))), "0:a");
         fallBehind();
