@@ -141,7 +141,7 @@ final class RandomChanges {
                         random.nextBoolean() ? List.of() : List.of("retired"),
                         true,
                         random.nextBoolean() ? null : "behind",
-                        List.of());
+                        random.nextBoolean() ? List.of() : List.of(new UUID(2, 1)));
     }
 
     private Message aclChange() {
