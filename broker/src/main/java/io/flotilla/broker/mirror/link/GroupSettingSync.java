@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,8 @@ final class GroupSettingSync {
     private record Reading(
             Mirrors mirrors, SourceGroupSettings source, Map<String, SortedMap<String, String>> before) {}
 
-    CompletableFuture<Void> run(Round round, String pattern, SourceGroups groups) {
+    /** @param readsMirrors whether a group has a position in the link's topics. Any other may only share its id with a group of this cluster. */
+    CompletableFuture<Void> run(Round round, String pattern, SourceGroups groups, Predicate<String> readsMirrors) {
         if (round.followed().isEmpty()
                 && !(round.mirrors().isEmpty() && round.link().retiredTopics().isEmpty())) {
             return Futures.done();
@@ -51,7 +53,13 @@ final class GroupSettingSync {
             reading.source()
                     .byGroup
                     .forEach((id, wanted) -> changes.put(
-                            id, changes(round, id, wanted, reading.before().getOrDefault(id, new TreeMap<>()))));
+                            id,
+                            changes(
+                                    round,
+                                    id,
+                                    wanted,
+                                    reading.before().getOrDefault(id, new TreeMap<>()),
+                                    readsMirrors.test(id))));
             changes.values().removeIf(List::isEmpty);
             return dropUsed(round, changes)
                     .thenCompose(nothing -> Futures.inChunks(
@@ -84,13 +92,20 @@ final class GroupSettingSync {
     }
 
     private static List<Config> changes(
-            Round round, String id, Map<String, String> wanted, Map<String, String> before) {
+            Round round, String id, Map<String, String> wanted, Map<String, String> before, boolean readsMirrors) {
         Map<String, String> current = round.image().groupConfigs(id);
         List<Config> changes = new ArrayList<>();
         wanted.forEach((name, value) -> {
             if (!value.equals(current.get(name))) {
                 Config change = new Config(name, SET, value);
-                if (needsUser(round, change)) {
+                String here = current.get(name);
+                if (!readsMirrors && here != null && !here.equals(before.get(name))) {
+                    report(
+                            round,
+                            id,
+                            change,
+                            "it is set to " + here + " here, and the group reads none of the link's topics");
+                } else if (needsUser(round, change)) {
                     report(
                             round,
                             id,

@@ -1,10 +1,10 @@
 package io.flotilla.broker.mirror.link;
 
-import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.rules.GroupTopics;
+import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.broker.resume.SafeOffsets;
 import io.flotilla.broker.resume.SafeProgress;
@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,21 +70,29 @@ final class GroupSync {
     CompletableFuture<Void> run(
             GroupSettingSync settings, SafeOffsets safeOffsets, SafeProgress<Place, ShareState> safeQueues) {
         String pattern = round.link().groups();
-        
+
         if (pattern == null) {
             return missing.report();
         }
         // A busy exactly-once group always has offsets pending, and only a promotion must wait for those.
         return SourceGroups.read(round.services(), round.link().name(), pattern, round.source(), !drained.isEmpty())
-                .thenCompose(source -> settings.run(round, pattern, source)
-                        .thenCompose(nothing -> readQueues(pattern, source))
-                        .thenCompose(queues -> findSafeOffsets(source, queues, safeOffsets, safeQueues)
+                .thenCompose(source -> readQueues(pattern, source)
+                        .thenCompose(queues -> settings.run(
+                                        round, pattern, source, id -> readsMirrors(id, source, queues))
+                                .thenCompose(nothing -> findSafeOffsets(source, queues, safeOffsets, safeQueues))
                                 .thenCompose(nothing -> copy(source))
                                 .thenCompose(nothing -> new ShareGroupSync(
                                                 round, local, drained, safeStates, incomplete::putIfAbsent, missing)
                                         .run(queues)))
                         .thenAccept(copied -> copiedGroups += copied))
                 .thenCompose(nothing -> missing.report());
+    }
+
+    private boolean readsMirrors(String id, SourceGroups groups, SourceShareGroups queues) {
+        return Stream.concat(
+                        groups.commits.getOrDefault(id, List.of()).stream().map(SourceGroups.Commit::topic),
+                        queues.positions.getOrDefault(id, Map.of()).keySet().stream())
+                .anyMatch(topic -> round.followed().containsKey(topic));
     }
 
     private CompletableFuture<SourceShareGroups> readQueues(String pattern, SourceGroups source) {

@@ -52,7 +52,7 @@ class MovingGroupsTest {
         there = OneBroker.start(dir.resolve("there"), "PLAINTEXT", properties);
         properties.remove("schema.registry.listener");
         Path file = Files.writeString(dir.resolve("old.properties"), "bootstrap.servers=" + there.address());
-        List.of("a", "b", "c", "d", "e", "f", "g", "h", "skip", "rewind", "busy")
+        List.of("a", "b", "c", "d", "e", "f", "g", "h", "s", "skip", "rewind", "busy")
                 .forEach(link -> properties.put("mirror.link." + link + ".client.config", file.toString()));
         // The smallest pool, which a single fetch fills.
         properties.put("memory.mirrors.max.bytes", "1048576");
@@ -154,6 +154,16 @@ class MovingGroupsTest {
         run(0, there, "group alter e-app -c share.isolation.level=read_uncommitted");
         await("mirror status e", "read_uncommitted: this cluster uses the group");
         assertThat(run(0, here, "export --scope e-")).contains("read_committed");
+    }
+
+    @Test
+    void aGroupThatReadsNoMirrorKeepsWhatIsSetHere() {
+        create("s-in");
+        run(0, there, "group alter s-other -c share.auto.offset.reset=latest");
+        run(0, here, "group alter s-other -c share.auto.offset.reset=earliest");
+        run(0, here, "mirror create s --topics s-in --groups s-.*");
+        await("mirror status s", "group s-other: share.auto.offset.reset=latest: it is set to earliest here");
+        assertThat(run(0, here, "export --scope s-")).contains("reset: earliest");
     }
 
     @Test
