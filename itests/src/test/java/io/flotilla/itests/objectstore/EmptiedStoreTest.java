@@ -16,6 +16,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 final class EmptiedStoreTest {
     @Test
+    void aClusterWithoutTopicsTakesAnotherStore(@TempDir Path store, @TempDir Path trash) throws Exception {
+        try (SavedClusters clusters = new SavedClusters(store)) {
+            Cli fresh = clusters.start(1, Map.of());
+            Backup.await(fresh);
+            try (Stream<Path> prefixes = Files.list(store)) {
+                Files.move(prefixes.findFirst().orElseThrow(), trash.resolve("wrong"));
+            }
+            fresh.out("cluster config set log.retention.ms=-1");
+            Await.untilAsserted(() -> assertThat(store).isNotEmptyDirectory());
+        }
+    }
+
+    @Test
     void theStoreIsAwayUntilItIsDeclaredLost(@TempDir Path store, @TempDir Path trash) throws Exception {
         try (SavedClusters clusters = new SavedClusters(store)) {
             Cli old = clusters.start(1, Map.of());

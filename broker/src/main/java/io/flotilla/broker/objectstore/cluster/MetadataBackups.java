@@ -77,12 +77,20 @@ final class MetadataBackups {
         }
         ConfigLayers layers = context.layers().apply(image);
         // The state comes first, so it lists every topic that a restore finds.
-        return saveState(image, layers, revision)
+        return claimIfUnused(image)
+                .thenCompose(nothing -> saveState(image, layers, revision))
                 .thenCompose(nothing -> saveTopics(image, layers, revision))
                 .thenRun(() -> {
                     complete = revision;
                     changedMs = null;
                 });
+    }
+
+    /** A cluster without topics has nothing in another store, and may have first started with a wrong one, as before a restore. */
+    private CompletableFuture<?> claimIfUnused(MetadataImage image) {
+        boolean isUnused =
+                !image.backupId().equals(ZERO_UUID) && image.topics().stream().allMatch(TopicInfo::internal);
+        return isUnused ? claimStore(image.clusterId()) : completedFuture(null);
     }
 
     /** Comes before the backup id, from which on brokers take a store without the cluster's objects to be away. */
