@@ -1,11 +1,11 @@
 package io.flotilla.cli.mirror.check;
 
-import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.broker.mirror.rules.MirroredTopics;
 import io.flotilla.broker.mirror.rules.SourceVersions;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.handshake.BrokerVersions;
 import io.flotilla.wire.message.ApiVersionsRequest;
