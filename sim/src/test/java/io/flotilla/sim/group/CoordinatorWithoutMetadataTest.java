@@ -27,7 +27,8 @@ class CoordinatorWithoutMetadataTest {
             Set.of(ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
     /** They need a right on a group or a transactional id, but go to other brokers than its coordinator. */
-    private static final String OTHERS = "PRODUCE|SHARE_FETCH|SHARE_ACKNOWLEDGE|DESCRIBE_EXPIRED|.*CONFIG.*";
+    private static final String OTHERS =
+            "PRODUCE|SHARE_FETCH|SHARE_ACKNOWLEDGE|DESCRIBE_EXPIRED|HAS_OTHER_READERS|.*CONFIG.*";
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
