@@ -29,7 +29,12 @@ class SavedOffsetsTest {
 
     @BeforeEach
     void createInput() {
-        cluster.create("input", List.of(1, 2, 3));
+        var input = cluster.create("input", List.of(1, 2, 3));
+        // An offset beyond the log's end would move back after a restart.
+        for (int i = 0; i < 6; i++) {
+            cluster.write(input);
+            cluster.commit();
+        }
         cluster.call(
                 1,
                 TierWorkload.setting("input", Map.of("backup.enable", "true")),
