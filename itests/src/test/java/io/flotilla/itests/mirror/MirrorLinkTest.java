@@ -166,7 +166,10 @@ class MirrorLinkTest {
             try (KafkaClient client = KafkaClient.connect(HostPort.parse(source.bootstrap), adminOfSource(), 30_000)) {
                 AlterMirrorResponse back = client.call(
                         request("back", MirrorAction.CREATE).topics("orders").build(), AlterMirrorResponse.class);
-                assertThat(back.warnings()).singleElement().asString().contains("becomes a read-only mirror");
+                assertThat(back.warnings())
+                        .satisfiesExactly(
+                                warning -> assertThat(warning).contains("becomes a read-only mirror"),
+                                warning -> assertThat(warning).contains("keep their old offsets", "billing"));
             }
             await(
                     "the copy back",
