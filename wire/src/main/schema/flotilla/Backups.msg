@@ -47,3 +47,25 @@ data SavedCluster versions 0 flexible 0+
     lagsByChoice     bool  tag 0   # it delays or stops its uploads, and saved offsets do not wait for them
   offsetFolders      []string      # where its coordinators save
   leftOut            []string      # what else the cluster had, in words for the operator
+
+# A moment at which every transaction had all of its commit markers or none; see docs/internals/cuts.md. Since format version 9.
+data SavedCut versions 0 flexible 0+
+  takenMs            int64
+  freshUntilMs       int64         # a backup with records that were saved later is much newer than the cut
+  keptUntilMs        int64         # until then, undo lists keep what trims and compaction take from the cut's records
+  topics             []Topic       # all of that moment, except the coordinators'
+    topicId          uuid
+    covered          bool          # false for a mirror and an unsaved topic, which list no partitions and no offsets
+    partitions       []Partition   # by number
+      startOffset    int64
+      stableOffset   int64         # each transaction that begins below it has its marker below endOffset
+      endOffset      int64         # the high watermark
+      term           int32         # of its leader
+      transactional  bool          # a producer had written transactions to it
+  offsets            []Offset      # of all groups
+    group            string
+    topicId          uuid
+    partition        int32
+    offset           int64
+    metadata         string
+    shared           bool          # the start offset of a share group

@@ -28,6 +28,11 @@ public class TransactionRules {
         return true;
     }
 
+    /** A cut holds new commits and waits for those under way; otherwise it could fall between a transaction's markers. */
+    boolean cutsHoldCommits() {
+        return true;
+    }
+
     short firstEpoch() {
         return firstEpoch;
     }

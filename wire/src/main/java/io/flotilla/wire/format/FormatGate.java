@@ -93,6 +93,8 @@ public enum FormatGate {
     SUPERSEDED_HISTORIES(8),
     /** Every broker lists the positions of readers without a group. */
     FETCH_POSITIONS(9),
+    /** Every broker takes part in cuts, and ends a download at the end offset of its base. */
+    TRANSACTION_CUTS(9),
     /** Links remember the topics to close at a lost source, and every leader refuses writes to a closed topic. */
     CLOSED_TOPICS(9),
     /** Every broker gives a built-in dead-letter topic the ACLs of its source, and hides it from pattern subscribers. */
