@@ -116,7 +116,7 @@ public final class MirrorLinkChanges {
         if (link != null && !ids.isEmpty() && state.features.allows(FormatGate.CLOSED_TOPICS)) {
             put(link.withTopicsToClose(link.topicsToClose().plusAll(ids)));
             warnings.add(
-                    "The source does not answer. If it is a Flotilla cluster, the link closes these topics there as soon as it does; keep the link until then");
+                    "The source does not answer. If it is a Flotilla cluster, the link closes these topics there after the failover, as soon as it does; keep the link until then");
         }
     }
 

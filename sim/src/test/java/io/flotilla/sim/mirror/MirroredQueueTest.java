@@ -219,8 +219,8 @@ class MirroredQueueTest extends MirrorScenario {
 
         seek(coordinator(1), 1);
         assertThat(ask(1, create).warnings())
-                .anyMatch(
-                        warning -> warning.contains("keep their old offsets here, and would repeat records: workers"));
+                .anyMatch(warning ->
+                        warning.contains("keep their old offsets here, and would skip or repeat records: workers"));
     }
 
     @Test
@@ -273,6 +273,21 @@ class MirroredQueueTest extends MirrorScenario {
         assertThat(notices()).contains("may skip or repeat jobs", "DescribeShareGroupOffsets");
         alter(1, "kafka", PROMOTE);
         assertThat(awaitState(PROMOTED).promotedAt()).isEqualTo(5);
+    }
+
+    @Test
+    void aGroupStaysLeftBehindUntilTheLinkReadsItAgain() {
+        source.queueStart = 5;
+        source.queueError = ErrorCode.GROUP_AUTHORIZATION_FAILED;
+        link("kafka");
+
+        source.queueError = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+        cluster.run(ROUNDS_MS);
+        assertThat(hazards()).singleElement().asString().contains("workers would start here without a position");
+
+        source.queueError = ErrorCode.NONE;
+        cluster.run(ROUNDS_MS);
+        assertThat(hazards()).isEmpty();
     }
 
     @Test

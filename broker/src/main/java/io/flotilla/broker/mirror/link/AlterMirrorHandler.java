@@ -162,7 +162,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
 
     private CompletableFuture<AlterMirrorResponse> apply(
             MirrorAction action, AlterMirrorRequest request, Predicate<String> selected) {
-        return action == MirrorAction.FAILOVER && !request.dryRun()
+        return action == MirrorAction.FAILOVER
                 ? links.isSourceLost(request.link(), selected)
                         .thenCompose(lost -> new Failover(services, links, request, selected, lost).run())
                 : services.run(controller -> controller.mirrorLinks().apply(action, request, selected));

@@ -50,7 +50,7 @@ record Failover(
     }
 
     CompletableFuture<AlterMirrorResponse> run() {
-        if (!copiesSafeOffsets(services.image(), request.link())) {
+        if (request.dryRun() || !copiesSafeOffsets(services.image(), request.link())) {
             return services.run(controller -> controller.mirrorLinks().failOver(request, selected, sourceLost));
         }
         return links.runAlone(

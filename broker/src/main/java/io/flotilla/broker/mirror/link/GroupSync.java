@@ -16,6 +16,7 @@ import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.SavedOffsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +54,9 @@ final class GroupSync {
 
     /** The safe states of the source's share groups. Empty before format version 8. */
     private final Map<Place, ShareState> safeStates = new HashMap<>();
+
+    /** The groups whose progress the source did not tell; {@code *} stands for any. */
+    private final Set<String> unread = new HashSet<>();
 
     private int copiedGroups;
 
@@ -97,10 +101,20 @@ final class GroupSync {
 
     private CompletableFuture<SourceShareGroups> readQueues(String pattern, SourceGroups source) {
         return SourceShareGroups.read(
-                round.services(),
-                round.link().name(),
-                pattern,
-                round.followed().isEmpty() ? Map.of() : source.shareGroups);
+                        round.services(),
+                        round.link().name(),
+                        pattern,
+                        round.followed().isEmpty() ? Map.of() : source.shareGroups)
+                .thenApply(queues -> {
+                    unread.addAll(source.failures.keySet());
+                    unread.addAll(queues.failures.keySet());
+                    return queues;
+                });
+    }
+
+    /** Whether this round failed to read a group at the source. */
+    boolean isUnread(String id) {
+        return unread.contains("*") || unread.contains(id);
     }
 
     int copiedGroups() {
@@ -185,6 +199,7 @@ final class GroupSync {
             source.commits.keySet().forEach(id -> MissingTopics.reportState(round, id, topics));
             return reportAhead(
                             answers.stream().filter(LocalGroups.Answer::ahead).toList(), source, topics)
+                    .thenCompose(nothing -> missing.addUsedHere(answers))
                     .thenCompose(nothing -> reportMissing(topics));
         });
     }

@@ -6,8 +6,11 @@ import io.flotilla.wire.message.DescribeMirrorsResponse.Hazard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what one round found that can give an application a wrong result, and decides which promotions that stops. */
@@ -59,9 +62,22 @@ final class Hazards {
                 Kind.SPLIT_GROUP,
                 group,
                 "group " + group
-                        + " has worked on both clusters, so it repeats here what it has processed at the source; "
+                        + " has worked on both clusters, so it repeats here what it has processed at the source, or skips records where it has no position; "
                         + advice,
                 List.copyOf(guarded.keySet()));
+    }
+
+    /** Keeps an earlier round's findings about groups that this round could not read, because a failover may need them next. */
+    void keepGroups(List<Hazard> earlier, Predicate<String> unread) {
+        for (Kind kind : List.of(Kind.SPLIT_GROUP, Kind.MISSING_GROUPS)) {
+            Set<String> known = found.getOrDefault(kind, List.of()).stream()
+                    .map(Hazard::name)
+                    .collect(Collectors.toSet());
+            earlier.stream()
+                    .filter(hazard -> hazard.kind().equalsIgnoreCase(kind.name()))
+                    .filter(hazard -> unread.test(hazard.name()) && !known.contains(hazard.name()))
+                    .forEach(hazard -> add(kind, hazard.name(), hazard.message(), hazard.topics()));
+        }
     }
 
     /** Returns why a drained mirror must stay closed; null if it may open. A split group may write to any topic of its promotion. */

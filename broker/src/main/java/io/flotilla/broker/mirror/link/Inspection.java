@@ -235,7 +235,8 @@ final class Inspection {
             if (!kept.isEmpty()) {
                 warnings.add(
                         0,
-                        "These groups keep their old offsets here, and would repeat records: " + GroupTopics.some(kept)
+                        "These groups keep their old offsets here, and would skip or repeat records: "
+                                + GroupTopics.some(kept)
                                 + "; for each that now runs at the source, run `flotilla group delete` here, so that the link copies its offsets");
             }
         });

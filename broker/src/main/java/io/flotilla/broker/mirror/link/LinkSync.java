@@ -140,6 +140,7 @@ final class LinkSync {
         return draining.drained(round, local).thenCompose(drained -> {
             GroupSync groups = new GroupSync(round, local, drained, promotedEnds);
             return groups.run(groupSettings, safeOffsets, safeQueues)
+                    .thenRun(() -> round.hazards().keepGroups(status.hazards(), groups::isUnread))
                     .thenCompose(nothing -> draining.open(round, drained, groups))
                     .thenApply(nothing -> new Report(
                             null,

@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.model.Counts;
+import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.ReturnProgress;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,6 +23,11 @@ import java.util.concurrent.CompletableFuture;
 final class MissingGroups {
     /** Further groups share one hazard, so that the limit on hazards hides no affected topic. */
     private static final int MAX_NAMED = 50;
+
+    private static final int GROUPS_AT_A_TIME = 50;
+    private static final String HIDDEN =
+            "the link cannot tell which groups read its topics, because the source may hide"
+                    + " some from its user; grant that user DESCRIBE on the cluster at the source";
 
     private final Round round;
     private final SortedMap<String, Missing> byGroup = new TreeMap<>();
@@ -41,11 +47,39 @@ final class MissingGroups {
         }
     }
 
-    /** Adds the groups that the link's pattern leaves out, and reports all. */
+    /** Notes the groups that take no offsets because this cluster uses them, where they have none of their own. */
+    CompletableFuture<Void> addUsedHere(List<LocalGroups.Answer> answers) {
+        List<CopyGroupOffsetsRequest.Group> used = answers.stream()
+                .filter(answer ->
+                        answer.isUsedHere() && !answer.group().offsets().isEmpty())
+                .map(LocalGroups.Answer::group)
+                .toList();
+        String advice = "this cluster uses a group of that name, so set its position with `flotilla group seek`,"
+                + " or delete it here, with all its offsets, and the link copies the source's";
+        return Futures.inChunks(
+                used,
+                GROUPS_AT_A_TIME,
+                chunk -> Futures.gather(chunk, group -> LocalOffsets.lacking(round, group)
+                        .thenAccept(topics -> add(group.groupId(), topics, advice))));
+    }
+
+    /** Adds the groups that the link's pattern leaves out or its user cannot see, and reports all. */
     CompletableFuture<Void> report() {
+        List<String> mirrors =
+                round.source().names().stream().filter(this::isCopied).toList();
+        if (mirrors.isEmpty()) {
+            addHazards();
+            return Futures.done();
+        }
         boolean matchesAll = MirrorLink.ALL_GROUPS.equals(round.link().groups());
-        boolean needless = matchesAll || round.source().names().stream().noneMatch(this::isCopied);
-        return (needless ? Futures.done() : addUnmatched()).thenRun(this::addHazards);
+        return (matchesAll ? Futures.done() : addUnmatched())
+                .thenCompose(nothing -> round.source().mayHideGroups())
+                .thenAccept(mayHide -> {
+                    if (mayHide) {
+                        round.hazards().add(Hazards.Kind.MISSING_GROUPS, "*", HIDDEN, mirrors);
+                    }
+                    addHazards();
+                });
     }
 
     private CompletableFuture<Void> addUnmatched() {

@@ -8,9 +8,11 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.MirroredAcls;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.broker.mirror.rules.MirroredTopics;
+import io.flotilla.broker.mirror.rules.SourceVersions;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.mirror.source.SourceConnection;
 import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.fetched.RecordDigests;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -23,6 +25,7 @@ import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.Message;
+import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /** A source's topics at one moment, and the further questions about them. It only reads. */
 final class SourceView {
     private static final int TOPICS_PER_REQUEST = 200;
+    private static final int LAST_METADATA_WITH_CLUSTER_RIGHTS = 10;
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
 
@@ -114,6 +119,23 @@ final class SourceView {
     boolean lacksCoordinator() {
         MetadataResponse.Topic offsets = topics.get(TopicNames.CONSUMER_OFFSETS);
         return offsets != null && offsets.partitions().stream().anyMatch(partition -> partition.leaderId() < 0);
+    }
+
+    /**
+     * Asks whether the link's user lacks DESCRIBE on the cluster. The source then lists only the groups that the user may describe, and gives
+     * no sign of others. False for a source that reports no rights.
+     */
+    CompletableFuture<Boolean> mayHideGroups() {
+        IntFunction<MetadataRequest> request = version -> MetadataRequest.builder()
+                .topics(List.of())
+                .allowAutoTopicCreation(false)
+                .includeClusterAuthorizedOperations(version >= SourceVersions.METADATA_WITH_RIGHTS)
+                .build();
+        return source.any(broker -> broker.call(
+                        MetadataResponse.class, ApiKey.METADATA, LAST_METADATA_WITH_CLUSTER_RIGHTS, request))
+                .thenApply(MetadataResponse::clusterAuthorizedOperations)
+                .thenApply(
+                        allowed -> allowed != Integer.MIN_VALUE && (allowed & (1 << Operation.DESCRIBE.code())) == 0);
     }
 
     /** Reads the settings of topics, and passes on each topic whose settings the source refused. */

@@ -85,7 +85,7 @@ final class FailoverCommand implements Callable<Integer> {
                 out.println("Nothing was changed. Add --yes to do it.");
                 return 0;
             }
-            withoutGroups.check(before.link(name), planned);
+            withoutGroups.checkFailover(before.link(name), planned);
             AlterMirrorResponse done = mirrors.alter(name, action, selection, false);
             done.warnings().stream()
                     .filter(warning -> !plan.warnings().contains(warning))

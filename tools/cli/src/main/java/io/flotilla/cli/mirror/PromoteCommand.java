@@ -52,7 +52,7 @@ final class PromoteCommand implements Callable<Integer> {
 
     @Option(
             names = "--allow-split-groups",
-            description = "Promote although a group has worked on both clusters, and so processes records twice.")
+            description = "Promote although a group has worked on both clusters, and so repeats or skips records.")
     private boolean allowSplitGroups;
 
     @Option(names = "--without-state", description = "Promote although a Streams group lacks state topics.")
@@ -115,8 +115,8 @@ final class PromoteCommand implements Callable<Integer> {
         MirrorCommand.warn(spec, plan);
         MirrorStatus before = mirrors.status();
         if (yes) {
+            withoutGroups.checkPromotion(before.link(name), before.unpromoted(plan.topics()));
             refuseSplitGroups(before.link(name), plan.topics());
-            withoutGroups.check(before.link(name), before.unpromoted(plan.topics()));
             before.link(name).hazards().forEach(hazard -> MirrorCommand.warn(spec, hazard.message()));
             refuseMissingState(before.link(name), plan.topics());
             plan = mirrors.alter(name, action, Selection.ofTopics(topics), false);
@@ -141,8 +141,7 @@ final class PromoteCommand implements Callable<Integer> {
                 .map(group -> Escapes.line(group.message()))
                 .toList();
         if (!allowSplitGroups && !groups.isEmpty()) {
-            throw new CommandException(String.join("\n", groups)
-                    + "\nIf processing records twice does no harm, add --allow-split-groups.");
+            throw new CommandException(String.join("\n", groups) + "\nIf that does no harm, add --allow-split-groups.");
         }
     }
 

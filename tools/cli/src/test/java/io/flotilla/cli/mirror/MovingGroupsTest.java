@@ -72,6 +72,7 @@ class MovingGroupsTest {
                 .contains("group a-app has worked on both", "--allow-split-groups");
         assertThat(run(3, here, "cluster health")).contains("both clusters: a-app");
         assertThat(run(0, here, "mirror failover a")).contains("group a-app has worked on both");
+        assertThat(run(1, here, "mirror failover a --yes")).contains("--without-groups");
 
         // As if the promotion had been armed before the group split.
         try (KafkaClient client = KafkaClient.connect(here.address(), 30_000)) {
@@ -203,7 +204,7 @@ class MovingGroupsTest {
         commit(here, "h", 3);
 
         assertThat(run(0, there, "mirror create back --topics h-.* --groups h-.*"))
-                .contains("would repeat records: h-app");
+                .contains("would skip or repeat records: h-app");
         assertThat(run(1, there, "mirror promote back --yes")).contains("group h-app has worked on both");
         run(0, there, "group delete h-app");
         run(0, there, "mirror promote back --yes");

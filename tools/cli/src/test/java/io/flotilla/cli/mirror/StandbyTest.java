@@ -255,6 +255,39 @@ class StandbyTest {
         must(standby, "mirror " + action + " primary --without-groups --yes");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"promote --allow-split-groups", "failover"})
+    void aGroupThatThisClusterUsesForOtherTopicsIsNotLeftBehind(String action) {
+        createGroup("orders", "billing");
+        must(primary, "topic create refunds -p 1");
+        must(primary, "group seek billing --to-offset 0 --topic refunds");
+        createGroup("payments", "audit");
+        must(standby, "topic create local -p 1");
+        must(standby, "group seek billing --create consumer --to-end --topic local");
+        must(standby, "mirror create primary --topics orders|refunds|payments");
+        await(standby, "mirror status primary", "group billing would start here without a position in orders, refunds");
+
+        for (String topic : new String[] {"orders", "refunds"}) {
+            Result refused = run(standby, "mirror " + action + " primary --yes --topics " + topic, "");
+            assertThat(refused.exit()).isOne();
+            assertThat(refused.output()).contains("without a position", "--without-groups");
+        }
+
+        must(standby, "mirror " + action + " primary --topics payments --yes");
+        must(standby, "mirror " + action + " primary --without-groups --yes");
+    }
+
+    @Test
+    void aGroupThatHasMovedHereWithItsPositionStopsNoFailover() {
+        createGroup("orders", "billing");
+        must(standby, "mirror create primary --topics orders");
+        await(standby, "group describe billing", output -> output.matches("(?s).*orders +0 +1 +2 .*"));
+        must(standby, "group seek billing --to-end --topic orders");
+        await(standby, "mirror status primary", "has had a member or a commit");
+
+        must(standby, "mirror failover primary --yes");
+    }
+
     @Test
     void aLinkThatCannotTellWhichGroupsItLeavesBehindNeedsConsent() throws Exception {
         createGroup("orders", "billing");
@@ -281,7 +314,9 @@ class StandbyTest {
         await(standby, "topic list", topics -> topics.contains("orders") && topics.contains("payments"));
         pause();
         primary.close();
-        assertThat(must(standby, "mirror failover primary --yes")).contains("closes these topics there");
+        assertThat(must(standby, "mirror failover primary"))
+                .contains("closes these topics there", "Nothing was changed");
+        assertThat(must(standby, "mirror failover primary --yes")).containsOnlyOnce("closes these topics there");
         standby.close();
         standby = start("standby", standby.address(), "primary", primary.address());
         primary = start("primary", primary.address(), "standby", standby.address());
@@ -296,6 +331,23 @@ class StandbyTest {
         must(primary, "mirror promote standby --yes");
         produce(primary, "back\n", 0);
         assertThat(run(primary, "produce payments", "reopened\n").exit()).isZero();
+    }
+
+    @Test
+    void aPreviewClosesNothingAndHealthNamesOnlySomeOfManyClosedTopics() throws Exception {
+        for (int i = 10; i < 22; i++) {
+            must(primary, "topic create t" + i + " -p 1");
+        }
+        must(primary, "topic create previewed -p 1");
+        must(standby, "mirror create primary --topics t.*|previewed");
+        await(standby, "topic list", topics -> topics.contains("t21") && topics.contains("previewed"));
+        primary.close();
+        must(standby, "mirror failover primary --topics previewed");
+        must(standby, "mirror failover primary --topics t.* --yes");
+        primary = start("primary", primary.address(), "standby", standby.address());
+
+        assertThat(await(primary, "cluster health", "t19 and more")).doesNotContain("t20");
+        assertThat(run(primary, "produce previewed", "kept\n").exit()).isZero();
     }
 
     @Test

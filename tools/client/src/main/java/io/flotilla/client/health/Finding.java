@@ -104,10 +104,13 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "New topics, settings and group offsets wait. Fix the cause, or delete a link that is no longer needed."),
         MIRROR_SOURCE_IN_USE(
                 Severity.WARNING, "Move the source's clients, and then delete the link; see docs/start/migration.md."),
+        MIRROR_SOURCE_OPEN(
+                Severity.WARNING,
+                "Grant the link's user ALTER_CONFIGS on them at the source, or stop their producers there. Keep the link; `flotilla mirror status` has the source's answer."),
         TOPIC_CLOSED(
                 Severity.WARNING,
                 "Move the clients to the standby and mirror back, or run `flotilla mirror reopen`; see docs/operate/standby.md."),
-        MIRROR_GROUP_SPLIT(Severity.WARNING, "They process records twice. `flotilla mirror status` says what to do."),
+        MIRROR_GROUP_SPLIT(Severity.WARNING, "They repeat or skip records. `flotilla mirror status` says what to do."),
         MIRROR_INCOMPLETE(Severity.WARNING, "A failover would lack them. `flotilla mirror status` says what to do."),
         MIRROR_RETURN_BEHIND(
                 Severity.WARNING,

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 
 /** The findings about mirror links. Other checks report the partitions that have no leader. */
 final class MirrorChecks {
+    private static final int MAX_NAMES = 10;
+
     private MirrorChecks() {}
 
     static Stream<Finding> links(ClusterState cluster) {
@@ -28,8 +30,7 @@ final class MirrorChecks {
         return names.isEmpty()
                 ? Stream.empty()
                 : Stream.of(new Finding(
-                        Kind.TOPIC_CLOSED,
-                        "A standby has taken over, so these topics refuse writes: " + String.join(", ", names)));
+                        Kind.TOPIC_CLOSED, "A standby has taken over, so these topics refuse writes: " + some(names)));
     }
 
     private static Stream<Finding> link(MirrorLink link) {
@@ -55,7 +56,7 @@ final class MirrorChecks {
                         hazards(
                                 link,
                                 "open_source",
-                                Kind.MIRROR_SOURCE_IN_USE,
+                                Kind.MIRROR_SOURCE_OPEN,
                                 "the source refuses to close topics that failed over"),
                         hazards(link, "split_group", Kind.MIRROR_GROUP_SPLIT, "groups have worked on both clusters"),
                         hazards(link, "waiting_topic", Kind.MIRROR_INCOMPLETE, "topics have no mirror"),
@@ -76,8 +77,14 @@ final class MirrorChecks {
                 .toList();
         return names.isEmpty()
                 ? Stream.empty()
-                : Stream.of(new Finding(
-                        kind, "Mirror link %s: %s: %s".formatted(link.name(), what, String.join(", ", names))));
+                : Stream.of(new Finding(kind, "Mirror link %s: %s: %s".formatted(link.name(), what, some(names))));
+    }
+
+    /** Does not count the rest, because the brokers' lists are cut too. */
+    private static String some(List<String> names) {
+        return names.size() > MAX_NAMES
+                ? String.join(", ", names.subList(0, MAX_NAMES)) + " and more"
+                : String.join(", ", names);
     }
 
     private static List<String> in(MirrorLink link, MirrorState state) {

@@ -5,6 +5,7 @@ import io.flotilla.wire.message.DescribeMirrorsResponse.Group;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Hazard;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Notice;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -144,7 +145,12 @@ public record MirrorLink(
         topics.stream()
                 .filter(topic -> topic.stage() == MirrorStage.DRAINING)
                 .forEach(topic -> affected.add(topic.name()));
-        return hazardsFor("split_group", affected);
+        return splitGroupsIn(affected);
+    }
+
+    /** Returns the groups that have worked on both clusters, and need one of these topics. */
+    public List<Hazard> splitGroupsIn(Collection<String> names) {
+        return hazardsFor("split_group", Set.copyOf(names));
     }
 
     /** Returns the Streams groups that lack state topics, and need one of these topics whose promotion has not begun. */
