@@ -1,12 +1,13 @@
 # Records of the cluster metadata log. A record's key is its type (broker.cluster.RecordType), its value the version of one
 # of these messages as int16, then the message.
 
-# The cluster's identity, written once, and again when it gets its backup id.
+# The cluster's identity, written once, and again when it gets its backup id or claims an object store.
 data ClusterIdRecord versions 0 flexible 0+
   clusterId     string
   balances      bool  tag 0   # founded by a release with the balancer, which then moves replicas unless it is turned off
   backupId      uuid  tag 1   # keeps its backup apart from that of an earlier cluster with the same id. Since format version 5
   finishedRestores []string tag 2   # adds to those of earlier records. Since format version 6
+  storeToken    uuid  tag 3   # names the mark of its object store; zero keeps that of earlier records. Since format version 9
   foundingId    string? = null tag 40   # random, and only if cluster.id chose the id: tells clusters with that id apart
 
 # A broker that joined, or came back with another address. Replaces what was known of it.

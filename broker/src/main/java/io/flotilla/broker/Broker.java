@@ -167,7 +167,7 @@ public final class Broker {
         RestoreComponent restore = new RestoreComponent(
                 parts, controller.leader(), groups.coordinators(), shareState.coordinators(), tier.services());
         all.add(restore);
-        all.add(new BackupStatusComponent(parts, tier, restore.state()));
+        all.add(new BackupStatusComponent(parts, controller.leader(), tier, restore.state()));
         MirrorLinkComponent links = new MirrorLinkComponent(
                 parts, controller.leader(), groups.coordinators(), shareState.coordinators(), shareState.offsets());
         all.add(links);

@@ -28,15 +28,27 @@ public final class BackupChanges {
     /** Gives the cluster its backup id, unless it has one. Needs format version 5. */
     public Outcome<Void> assignBackupId() {
         return image.backupId().equals(ZERO_UUID)
-                ? write(new ClusterIdRecord(
-                        image.clusterId(), image.balancesByDefault(), Identifiers.random(random), List.of(), null))
+                ? write(identity().backupId(Identifiers.random(random)).build())
+                : Outcome.read(null);
+    }
+
+    /** Replaces {@link MetadataImage#storeToken}, unless another claim has replaced {@code previous} first. Needs format version 9. */
+    public Outcome<Void> claimStore(UUID previous, UUID token) {
+        return image.storeToken().equals(previous)
+                ? write(identity().storeToken(token).build())
                 : Outcome.read(null);
     }
 
     /** Adds to {@link MetadataImage#finishedRestores}. */
     public Outcome<Void> finishRestore(String name) {
-        return write(new ClusterIdRecord(
-                image.clusterId(), image.balancesByDefault(), image.backupId(), List.of(name), null));
+        return write(identity().finishedRestores(List.of(name)).build());
+    }
+
+    private ClusterIdRecord.Builder identity() {
+        return ClusterIdRecord.builder()
+                .clusterId(image.clusterId())
+                .balances(image.balancesByDefault())
+                .backupId(image.backupId());
     }
 
     /** Ends a deleted topic's waiting time, unless a restore came first. */

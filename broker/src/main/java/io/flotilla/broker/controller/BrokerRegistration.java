@@ -82,7 +82,12 @@ final class BrokerRegistration {
                 foundingId = Identifiers.text(Identifiers.random(random));
             }
             records.add(RecordType.encode(new ClusterIdRecord(
-                    clusterId, request.clusterId() == null, Message.ZERO_UUID, List.of(), foundingId)));
+                    clusterId,
+                    request.clusterId() == null,
+                    Message.ZERO_UUID,
+                    List.of(),
+                    Message.ZERO_UUID,
+                    foundingId)));
             if (request.clusterId() != null) {
                 records.addAll(beginAnew());
             }

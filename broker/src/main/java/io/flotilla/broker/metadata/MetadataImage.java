@@ -27,6 +27,7 @@ public final class MetadataImage {
     private final long offset;
     private final String clusterId;
     private final UUID backupId;
+    private final UUID storeToken;
     private final Set<String> finishedRestores;
     private final TreePMap<Integer, BrokerInfo> brokers;
     private final TreePMap<Integer, Long> incarnations;
@@ -62,6 +63,7 @@ public final class MetadataImage {
         this.size = state.size.withUpkeep(state);
         this.clusterId = state.clusterId;
         this.backupId = state.backupId;
+        this.storeToken = state.storeToken;
         this.finishedRestores = state.finishedRestores;
         this.brokers = state.brokers;
         this.incarnations = state.incarnations;
@@ -97,6 +99,11 @@ public final class MetadataImage {
     /** Names this cluster's backup, since operators may reuse a cluster id. Zero without an object store or format version 5. */
     public UUID backupId() {
         return backupId;
+    }
+
+    /** Names the mark of the object store that the cluster claimed last. Zero without a store or format version 9. */
+    public UUID storeToken() {
+        return storeToken;
     }
 
     /** The names of the restores that have run to their end in this cluster. */

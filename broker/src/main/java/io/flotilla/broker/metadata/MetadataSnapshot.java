@@ -118,6 +118,7 @@ final class MetadataSnapshot {
                     state.balancesByDefault,
                     state.backupId,
                     List.copyOf(state.finishedRestores),
+                    state.storeToken,
                     state.foundingId));
         }
         add(new ClusterVotersRecord(state.metadataVoters));

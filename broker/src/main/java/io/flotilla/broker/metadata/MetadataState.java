@@ -64,6 +64,9 @@ public final class MetadataState implements Cloneable {
     /** See {@link MetadataImage#backupId}. */
     UUID backupId = Message.ZERO_UUID;
 
+    /** See {@link MetadataImage#storeToken}. */
+    UUID storeToken = Message.ZERO_UUID;
+
     /** See {@link MetadataImage#finishedRestores}. */
     TreePSet<String> finishedRestores = TreePSet.empty();
 
@@ -197,6 +200,7 @@ public final class MetadataState implements Cloneable {
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();
             backupId = id.backupId();
+            storeToken = id.storeToken().equals(Message.ZERO_UUID) ? storeToken : id.storeToken();
             finishedRestores = finishedRestores.plusAll(id.finishedRestores());
             foundingId = id.foundingId() == null ? foundingId : id.foundingId();
             balancesByDefault = id.balances();

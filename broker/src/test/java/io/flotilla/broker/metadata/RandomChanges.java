@@ -86,6 +86,7 @@ final class RandomChanges {
                         random.nextBoolean(),
                         new UUID(0, random.nextInt(3)),
                         List.of("restore-" + random.nextInt(3)),
+                        new UUID(0, random.nextInt(3)),
                         "founding");
             case 1 -> new ClusterVotersRecord(someBrokers());
             case 2 -> new ClusterProducerIdsRecord(random.nextLong(1L << 40));

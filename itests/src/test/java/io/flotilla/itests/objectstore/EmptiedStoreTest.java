@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,11 +21,55 @@ final class EmptiedStoreTest {
         try (SavedClusters clusters = new SavedClusters(store)) {
             Cli fresh = clusters.start(1, Map.of());
             Backup.await(fresh);
-            try (Stream<Path> prefixes = Files.list(store)) {
-                Files.move(prefixes.findFirst().orElseThrow(), trash.resolve("wrong"));
-            }
+            Files.move(prefixIn(store), trash.resolve("wrong"));
             fresh.out("cluster config set log.retention.ms=-1");
             Await.untilAsserted(() -> assertThat(store).isNotEmptyDirectory());
+        }
+    }
+
+    @Test
+    void aStoreThatWasDeclaredLostIsAwayWhenItReturns(@TempDir Path store, @TempDir Path trash) throws Exception {
+        try (SavedClusters clusters = new SavedClusters(store)) {
+            Cli cli = clusters.start(3, Map.of());
+            cli.out("topic create copied -p 1");
+            Backup.await(cli);
+            Path prefix = prefixIn(store);
+            Files.move(prefix, trash.resolve("first"));
+            cli.out("backup declare-lost --yes");
+            cli.out("produce copied");
+            Backup.await(cli);
+
+            Files.move(prefix, trash.resolve("second"));
+            Files.move(trash.resolve("first"), prefix);
+            assertThat(cli.failure("backup declare-lost")).contains("nothing was changed");
+
+            Files.move(prefix, trash.resolve("first"));
+            Files.move(trash.resolve("second"), prefix);
+            assertThat(cli.failure("backup declare-lost")).contains("not lost");
+        }
+    }
+
+    @Test
+    void aClusterWithADeletionToUndoTakesNoOtherStore(@TempDir Path store, @TempDir Path trash) throws Exception {
+        try (SavedClusters clusters = new SavedClusters(store)) {
+            Cli cli = clusters.start(1, Map.of());
+            cli.out("topic create copied -p 1");
+            cli.out("produce copied");
+            Backup.await(cli);
+            cli.out("topic delete copied");
+            Files.move(prefixIn(store), trash.resolve("share"));
+
+            cli.out("cluster config set log.retention.ms=-1");
+
+            Await.untilAsserted(
+                    () -> assertThat(cli.run("backup status").output()).containsPattern("settings: [2-9] s behind"));
+            assertThat(cli.failure("backup declare-lost")).contains("nothing was changed");
+        }
+    }
+
+    private static Path prefixIn(Path store) throws IOException {
+        try (Stream<Path> prefixes = Files.list(store)) {
+            return prefixes.findFirst().orElseThrow();
         }
     }
 
@@ -41,9 +86,7 @@ final class EmptiedStoreTest {
             assertThat(old.out("cluster health --json")).doesNotContain("lost");
             assertThat(old.failure("backup declare-lost --yes")).contains("not lost");
 
-            try (Stream<Path> prefixes = Files.list(store)) {
-                Files.move(prefixes.findFirst().orElseThrow(), trash.resolve("expired"));
-            }
+            Files.move(prefixIn(store), trash.resolve("expired"));
             Await.untilAsserted(
                     () -> assertThat(old.run("cluster health --json").output())
                             .contains("store_unreachable", "declare-lost"));

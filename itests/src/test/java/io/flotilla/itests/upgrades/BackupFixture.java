@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
+import io.flotilla.log.remote.store.ClusterStore.Mark;
+import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.Message;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /**
  * What data directories and their store hold from format version 5 on: a log that was restored from a backup, and its own backup. Change
@@ -33,6 +38,16 @@ final class BackupFixture {
 
     static void awaitSaved(Cli cli, String topic) {
         Await.untilAsserted(() -> assertThat(cli.out("backup status")).containsPattern(topic + " +caught up"));
+    }
+
+    /** From format version 9 on: a stopped broker's metadata has a token, and its store has that token's mark. */
+    static void assertMarkStored(Path data) throws IOException {
+        assertThat(StoredLog.metadata(data, ClusterIdRecord.builder().build(), ClusterIdRecord::read))
+                .filteredOn(id -> !id.storeToken().equals(Message.ZERO_UUID))
+                .isNotEmpty()
+                .allSatisfy(id -> assertThat(
+                                data.resolve("bucket").resolve(new Mark(id.clusterId(), id.storeToken()).key()))
+                        .isRegularFile());
     }
 
     void assertWhole() {

@@ -55,9 +55,7 @@ final class FixtureTest {
             if (FormatGate.MIRRORED_SHARE_GROUPS.isOpenAt(formatVersion)) {
                 MirrorFixture.assertQueueStored(cluster.data(1));
             }
-            if (formatVersion >= PositionFixture.SINCE_FORMAT) {
-                PositionFixture.assertStored(cluster.data(1));
-            }
+            assertFormat9Stored(formatVersion, cluster.data(1));
             Map<String, String> properties = formatVersion >= FeatureFixture.SINCE_FORMAT
                     ? FeatureFixture.properties(cluster.data(1))
                     : Fixture.PROPERTIES;
@@ -138,6 +136,18 @@ final class FixtureTest {
         UndoFixture.assertStored(data);
         GroupFixture.assertStored(data);
         MirrorFixture.assertHoldStored(data);
+    }
+
+    private static void assertFormat9Stored(int formatVersion, Path data) throws IOException {
+        if (formatVersion >= PositionFixture.SINCE_FORMAT) {
+            PositionFixture.assertStored(data);
+        }
+        if (FormatGate.CLOSED_TOPICS.isOpenAt(formatVersion)) {
+            MirrorFixture.assertTopicToCloseStored(data);
+        }
+        if (FormatGate.STORE_TOKENS.isOpenAt(formatVersion)) {
+            BackupFixture.assertMarkStored(data);
+        }
     }
 
     private static void assertFormat6Served(int formatVersion, Clients clients, Path data) throws Exception {

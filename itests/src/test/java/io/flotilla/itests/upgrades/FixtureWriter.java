@@ -67,6 +67,7 @@ final class FixtureWriter {
         assertThat(Files.readAllBytes(cluster.data(1).resolve("hard-state.journal")))
                 .as("the vote journal's layout")
                 .startsWith('F', 'L', 'J', '2');
+        BackupFixture.assertMarkStored(cluster.data(1));
         // Megabytes of random bytes, which nothing reads.
         Files.deleteIfExists(cluster.data(1).resolve(".ballast"));
         FixtureFiles.write(System.getProperty("flotilla.fixture"), contents(cluster.data(1)));
@@ -107,6 +108,7 @@ final class FixtureWriter {
         new GroupFixture(clients).write();
         new PositionFixture(clients).write();
         new StreamsFixture(clients).write();
+        mirrors.failOver(source);
         stop();
     }
 

@@ -60,6 +60,7 @@ final class MirrorFixture {
     private static final String RETIRED = "feature-mirror-retired";
     private static final String ORPHAN = "feature-orphan";
     private static final String HELD = "feature-held-mirror";
+    private static final String FAILED_OVER = "feature-failed-over";
     private static final String TRIED = "feature-trial-promoted";
     private static final String OWN = "feature-trial-own";
     private static final String BLOCKED = "a stray producer";
@@ -91,6 +92,7 @@ final class MirrorFixture {
         properties.putAll(user.linkProperties("gone"));
         properties.putAll(user.linkProperties("held"));
         properties.putAll(user.linkProperties("trial"));
+        properties.putAll(user.linkProperties("lost"));
         properties.put("mirror.sync.interval.ms", "200");
         properties.put("mirror.promotion.quiet.ms", "200");
         return properties;
@@ -99,7 +101,7 @@ final class MirrorFixture {
     /** Writes what the metadata snapshot will hold. */
     void writeFirstHalf(SaslBroker source) throws Exception {
         Clients there = source.clients("SCRAM-SHA-512", "admin", SaslBroker.PASSWORD);
-        List<String> topics = List.of(COPYING, STOPPED, PROMOTED, RETIRED, ORPHAN, HELD, TRIED);
+        List<String> topics = List.of(COPYING, STOPPED, PROMOTED, RETIRED, ORPHAN, HELD, TRIED, FAILED_OVER);
         try (Admin admin = there.admin()) {
             for (String topic : topics) {
                 get(admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("retention.ms", "-1"))))
@@ -117,6 +119,7 @@ final class MirrorFixture {
         source.cli().out("group seek " + QUEUE + " --create share --to-end --topic " + HELD);
         cli.out("mirror create held --groups " + QUEUE + " --topics " + HELD);
         cli.out("mirror create trial --topics feature-trial-.*");
+        cli.out("mirror create lost --topics " + FAILED_OVER);
         for (String topic : topics) {
             Await.untilAsserted(
                     () -> assertThat(Clients.values(clients.consumeAll(topic))).contains(VALUES[4]));
@@ -143,6 +146,12 @@ final class MirrorFixture {
         Await.untilAsserted(() ->
                 assertThat(partition("old", STOPPED).get("cause").asText()).isEqualTo("source-recreated"));
         storeSafeOffset(source);
+    }
+
+    /** From format version 9 on, the link stores a topic to close. Stops the source, so it comes last. */
+    void failOver(SaslBroker source) {
+        source.close();
+        cli.out("mirror failover lost --yes");
     }
 
     /** From format version 8 on: the group reads a record again, and the stopped mirror lacks what may be its result. */
@@ -291,6 +300,14 @@ final class MirrorFixture {
     static void assertTrialStored(Path data) throws IOException {
         assertThat(StoredLog.metadata(data, ClusterMirrorLinkRecord.builder().build(), ClusterMirrorLinkRecord::read))
                 .anyMatch(link -> link.followed() && link.retiredTopics().contains(OWN));
+    }
+
+    /** The same for a topic to close at a lost source, from format version 9 on. */
+    static void assertTopicToCloseStored(Path data) throws IOException {
+        assertThat(StoredLog.metadata(data, ClusterMirrorLinkRecord.builder().build(), ClusterMirrorLinkRecord::read))
+                .filteredOn(link -> link.name().equals("lost"))
+                .last()
+                .satisfies(link -> assertThat(link.topicsToClose()).hasSize(1));
     }
 
     /** The same for a share group's copied start offset, from format version 8 on. */

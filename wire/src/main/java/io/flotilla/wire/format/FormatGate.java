@@ -97,6 +97,8 @@ public enum FormatGate {
     TRANSACTION_CUTS(9),
     /** Links remember the topics to close at a lost source, and every leader refuses writes to a closed topic. */
     CLOSED_TOPICS(9),
+    /** The metadata and the object store's mark share a token, which an older metadata leader would drop. */
+    STORE_TOKENS(9),
     /** Every broker gives a built-in dead-letter topic the ACLs of its source, and hides it from pattern subscribers. */
     BUILT_IN_DEAD_LETTERS(9);
 

@@ -1,6 +1,10 @@
 package io.flotilla.broker.objectstore.api;
 
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.objectstore.cluster.StoreClaim;
 import io.flotilla.broker.objectstore.restore.RemoteCalls;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
@@ -10,8 +14,9 @@ import io.flotilla.wire.message.DeclareStoreLostResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** DeclareStoreLost (32143): claims a store that has none of the cluster's objects. */
-public record DeclareStoreLostHandler(RemoteCalls store, MetadataCache metadata)
+/** DeclareStoreLost (32143): claims a store that is not the cluster's. Any broker looks, and only the metadata leader claims. */
+public record DeclareStoreLostHandler(
+        RemoteCalls store, MetadataCache metadata, MetadataLeader controller, RandomSource random)
         implements RestoreHandler<DeclareStoreLostRequest, DeclareStoreLostResponse> {
     @Override
     public List<Change> changes(DeclareStoreLostRequest request, DeclareStoreLostResponse response) {
@@ -22,15 +27,25 @@ public record DeclareStoreLostHandler(RemoteCalls store, MetadataCache metadata)
 
     @Override
     public CompletableFuture<DeclareStoreLostResponse> handle(RequestContext context, DeclareStoreLostRequest request) {
-        String clusterId = metadata.image().clusterId();
+        CompletableFuture<Boolean> wasAway = request.validateOnly()
+                ? store.run(objects -> objects instanceof ClusterStore own && own.isAway())
+                : controller
+                        .run(machine -> Outcome.read(StoreClaim.after(metadata.image(), random)))
+                        .thenCompose(this::claimIfAway);
+        return wasAway.thenApply(
+                away -> DeclareStoreLostResponse.builder().wasEmpty(away).build());
+    }
+
+    private CompletableFuture<Boolean> claimIfAway(StoreClaim claim) {
         return store.run(objects -> {
-            if (!(objects instanceof ClusterStore own) || own.hasObjectsOf(clusterId)) {
-                return DeclareStoreLostResponse.builder().build();
-            }
-            if (!request.validateOnly()) {
-                own.claim(clusterId);
-            }
-            return DeclareStoreLostResponse.builder().wasEmpty(true).build();
-        });
+                    if (objects instanceof ClusterStore own && own.isAway()) {
+                        own.mark(claim.mark());
+                        return true;
+                    }
+                    return false;
+                })
+                .thenCompose(isMarked -> isMarked
+                        ? claim.commit(controller).thenApply(committed -> true)
+                        : CompletableFuture.completedFuture(false));
     }
 }

@@ -60,16 +60,21 @@ final class MetadataBackups {
         forgetLost();
         MetadataImage image = context.image();
         Revision revision = context.revision(image);
-        if (revision == null || revision.equals(complete)) {
+        boolean mayNeedStore = context.tier().store().problem() != null && isUnused(image);
+        if (revision == null || (revision.equals(complete) && !mayNeedStore)) {
             changedMs = null;
             return completedFuture(null);
         }
         changedMs = Objects.requireNonNullElse(changedMs, context.tier().elapsedMs());
         if (image.features().allows(FormatGate.STATE_BACKUPS)
                 && image.backupId().equals(ZERO_UUID)) {
-            return claimStore(image.clusterId()).thenCompose(nothing -> context.controller()
+            return claimStoreIf(image, store -> true).thenCompose(claimed -> context.controller()
                     .run(machine -> machine.backups().assignBackupId()));
         }
+        return claimStoreIfDue(image).thenCompose(claimed -> claimed ? completedFuture(null) : save(image, revision));
+    }
+
+    private CompletableFuture<Void> save(MetadataImage image, Revision revision) {
         if (term != revision.term()) {
             term = revision.term();
             topics.clear();
@@ -77,8 +82,7 @@ final class MetadataBackups {
         }
         ConfigLayers layers = context.layers().apply(image);
         // The state comes first, so it lists every topic that a restore finds.
-        return claimIfUnused(image)
-                .thenCompose(nothing -> saveState(image, layers, revision))
+        return saveState(image, layers, revision)
                 .thenCompose(nothing -> saveTopics(image, layers, revision))
                 .thenRun(() -> {
                     complete = revision;
@@ -86,22 +90,45 @@ final class MetadataBackups {
                 });
     }
 
-    /** A cluster without topics has nothing in another store, and may have first started with a wrong one, as before a restore. */
-    private CompletableFuture<?> claimIfUnused(MetadataImage image) {
-        boolean isUnused =
-                !image.backupId().equals(ZERO_UUID) && image.topics().stream().allMatch(TopicInfo::internal);
-        return isUnused ? claimStore(image.clusterId()) : completedFuture(null);
+    /** An upgraded cluster gives its store a token. An unused one takes any store, for it may have first started with a wrong one. */
+    private CompletableFuture<Boolean> claimStoreIfDue(MetadataImage image) {
+        boolean lacksToken = image.features().allows(FormatGate.STORE_TOKENS)
+                && image.storeToken().equals(ZERO_UUID);
+        boolean isUnused = isUnused(image);
+        return lacksToken || isUnused
+                ? claimStoreIf(image, store -> store.isAway() ? isUnused : lacksToken)
+                : completedFuture(false);
     }
 
-    /** Comes before the backup id, from which on brokers take a store without the cluster's objects to be away. */
-    private CompletableFuture<?> claimStore(String clusterId) {
+    /** Whether no store can have records that the cluster needs, also for undoing a deletion. */
+    private static boolean isUnused(MetadataImage image) {
+        return image.remoteDeletions().isEmpty() && image.topics().stream().allMatch(TopicInfo::internal);
+    }
+
+    private interface StoreCondition {
+        boolean holdsFor(ClusterStore store) throws IOException;
+    }
+
+    /** Returns whether it has claimed the store. */
+    private CompletableFuture<Boolean> claimStoreIf(MetadataImage image, StoreCondition condition) {
         if (!(context.tier().environment().objectStore() instanceof ClusterStore own)) {
-            return completedFuture(null);
+            return completedFuture(false);
         }
+        StoreClaim claim = StoreClaim.after(image, context.tier().environment().random());
         return context.call(store -> {
-            own.claim(clusterId);
-            return clusterId;
-        });
+                    boolean isDue = condition.holdsFor(own);
+                    if (isDue) {
+                        own.mark(claim.mark());
+                    }
+                    return isDue;
+                })
+                .thenCompose(isMarked -> {
+                    if (!isMarked) {
+                        return completedFuture(false);
+                    }
+                    lost.add(ZERO_UUID);
+                    return claim.commit(context.controller()).thenApply(committed -> true);
+                });
     }
 
     private void forgetLost() {

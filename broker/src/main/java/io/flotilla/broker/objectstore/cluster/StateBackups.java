@@ -18,11 +18,13 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.log.remote.store.ClusterStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class StateBackups {
     // Operators set levels by this name, which the code had before it moved.
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.RestoreComponent");
+
+    /** Well below a day, the shortest age at which a bucket's lifecycle rule expires objects. */
+    private static final long MARK_RENEWAL_MS = TimeUnit.HOURS.toMillis(6);
 
     private final BackupContext context;
     private final MetadataBackups metadata;
@@ -71,10 +76,22 @@ public final class StateBackups {
                 task(settings.pollMs(), "mark a deleted topic in", kept::poll),
                 task(settings.pollMs(), "look for lost topics in", unknown::poll),
                 task(settings.pollMs(), "delete old revisions from", this::sweepFolders),
+                task(MARK_RENEWAL_MS, "renew the cluster's mark in", this::renewMark),
                 task(
                         settings.sweepIntervalMs(),
                         "delete an undeleted topic's old objects from",
                         new InheritedObjects(context)::sweep));
+    }
+
+    private CompletableFuture<Void> renewMark() {
+        if (!(context.tier().environment().objectStore() instanceof ClusterStore own)) {
+            return completedFuture(null);
+        }
+        return context.call(store -> {
+                    own.renewMark();
+                    return own;
+                })
+                .thenRun(() -> {});
     }
 
     /** Takes one folder at a time, and stops at the first failure. */

@@ -2,6 +2,7 @@ package io.flotilla.broker.objectstore.components;
 
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
@@ -31,13 +32,16 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class BackupStatusComponent implements Component {
     private final BrokerParts parts;
+    private final MetadataLeader controller;
     private final TierComponent tier;
     private final @Nullable StateBackups state;
     private volatile @Nullable BackupMonitor monitor;
 
     /** @param state null on a broker without a store */
-    public BackupStatusComponent(BrokerParts parts, TierComponent tier, @Nullable StateBackups state) {
+    public BackupStatusComponent(
+            BrokerParts parts, MetadataLeader controller, TierComponent tier, @Nullable StateBackups state) {
         this.parts = parts;
+        this.controller = controller;
         this.tier = tier;
         this.state = state;
         parts.metrics()
@@ -86,7 +90,8 @@ public final class BackupStatusComponent implements Component {
         return List.of(
                 new DescribeBackupHandler(
                         store, parts.metadata(), parts::layers, tier::partitions, () -> monitor, state),
-                new DeclareStoreLostHandler(store, parts.metadata()),
+                new DeclareStoreLostHandler(
+                        store, parts.metadata(), controller, parts.environment().random()),
                 new VerifyBackupHandler(
                         new StoreJobs(store, parts.environment().scheduler()),
                         parts.metadata(),

@@ -10,6 +10,8 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
+import io.flotilla.broker.objectstore.cluster.StoreClaim;
+import io.flotilla.broker.objectstore.cluster.UnmarkedStore;
 import io.flotilla.broker.objectstore.write.DeletedTopics;
 import io.flotilla.broker.objectstore.write.RefusedDeletions;
 import io.flotilla.broker.objectstore.write.StoreCalls;
@@ -21,7 +23,6 @@ import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.store.ClusterStore;
-import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,10 +53,10 @@ public final class TierComponent implements Component {
         ObjectStore store = parts.environment().objectStore();
         this.services = store == null ? null : services(parts, store, metrics);
         if (store instanceof ClusterStore own) {
-            // A cluster gets its backup id only once it has claimed a store.
-            own.expect(() -> Optional.of(parts.metadata().image())
-                    .filter(image -> !image.backupId().equals(Message.ZERO_UUID))
-                    .map(MetadataImage::clusterId));
+            own.expect(() -> StoreClaim.current(parts.metadata().image()), unmarked -> {
+                MetadataImage image = parts.metadata().image();
+                return UnmarkedStore.belongsTo(unmarked, image, parts.layers(image));
+            });
         }
     }
 

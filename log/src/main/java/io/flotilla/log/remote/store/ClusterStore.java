@@ -1,28 +1,52 @@
 package io.flotilla.log.remote.store;
 
+import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.CredentialExpiry;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.message.Message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * A store that counts as away while it has nothing of a cluster that has used it, as with an unmounted share or a wrong bucket. It then
- * takes no change, and reports no object as missing. A small object, the mark, makes that check one read. Thread-safe.
+ * A store that counts as away unless it has the cluster's current {@link Mark}, as with an unmounted share or a wrong bucket. It then
+ * takes no change, and reports no object as missing. Thread-safe.
  */
 public final class ClusterStore implements ObjectStore {
-    private static final String MARK = "-mark";
-    private static final Content MARK_TEXT =
-            Content.of("A Flotilla cluster keeps its objects here.\n".getBytes(StandardCharsets.UTF_8));
+    private static final Content MARK_TEXT = Content.of(
+            "A Flotilla cluster keeps its objects here. Do not delete this one.\n".getBytes(StandardCharsets.UTF_8));
+
+    /**
+     * The small object by which a cluster knows its store.
+     *
+     * @param token random for each claim, so that the marks of other claims do not count; zero before format version 9
+     */
+    public record Mark(String clusterId, UUID token) {
+        public String key() {
+            return Origin.clusterPrefix(clusterId) + "-mark" + (hasToken() ? "." + Ids.format(token) : "");
+        }
+
+        private boolean hasToken() {
+            return !token.equals(Message.ZERO_UUID);
+        }
+    }
+
+    /** Recognizes the store of a cluster without a token, which a release that wrote no mark may have filled. May block. */
+    public interface Evidence {
+        boolean isIn(ObjectStore store) throws ObjectStoreException;
+    }
+
+    private record Expectation(Supplier<Optional<Mark>> mark, Evidence evidence) {}
 
     private final ObjectStore store;
     private final StoreUrl url;
-    private volatile Supplier<Optional<String>> owner = Optional::empty;
+    private volatile Expectation expected = new Expectation(Optional::empty, any -> false);
 
     /** Takes ownership of the store. */
     public ClusterStore(ObjectStore store, StoreUrl url) {
@@ -30,32 +54,50 @@ public final class ClusterStore implements ObjectStore {
         this.url = url;
     }
 
-    /** Starts the checks. The supplier gives the cluster's id once that cluster has had objects in a store; any thread calls it. */
-    public void expect(Supplier<Optional<String>> clusterId) {
-        owner = clusterId;
+    /** Starts the checks. The supplier gives nothing until the cluster has claimed a store. Any thread calls both arguments. */
+    public void expect(Supplier<Optional<Mark>> mark, Evidence evidence) {
+        expected = new Expectation(mark, evidence);
     }
 
-    /** Makes this the cluster's store, even if it is empty. */
-    public void claim(String clusterId) throws ObjectStoreException {
-        if (!isMarked(clusterId)) {
-            store.put(markOf(clusterId), MARK_TEXT);
+    /** Writes a mark, even if the store is away. */
+    public void mark(Mark mark) throws ObjectStoreException {
+        if (!exists(store, mark.key())) {
+            store.put(mark.key(), MARK_TEXT);
         }
     }
 
-    /** Whether the store has any object of a cluster. Marks one that lacks only the mark, as older releases and lifecycle rules leave it. */
-    public boolean hasObjectsOf(String clusterId) throws ObjectStoreException {
-        if (isMarked(clusterId)) {
-            return true;
-        } else if (store.list(Origin.clusterPrefix(clusterId), "").objects().isEmpty()) {
+    /** Writes the mark again, so that a rule that expires old objects spares it. Fails if the store is away. */
+    public void renewMark() throws ObjectStoreException {
+        Optional<Mark> mark = expected.mark().get();
+        if (mark.isPresent()) {
+            requirePresent();
+            try {
+                store.put(mark.get().key(), MARK_TEXT);
+            } catch (ObjectStoreException e) {
+                // A write-once store refuses to replace an object.
+                if (e.kind() != Kind.REFUSED) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Whether this is not the store that the cluster has claimed. Remembers no answer, because a share can go at any time. */
+    public boolean isAway() throws ObjectStoreException {
+        Mark mark = expected.mark().get().orElse(null);
+        if (mark == null || exists(store, mark.key())) {
             return false;
+        } else if (mark.hasToken() || !expected.evidence().isIn(store)) {
+            return true;
         }
-        store.put(markOf(clusterId), MARK_TEXT);
-        return true;
+        mark(mark);
+        return false;
     }
 
-    private boolean isMarked(String clusterId) throws ObjectStoreException {
+    /** Whether a store has an object, even an archived one. */
+    public static boolean exists(ObjectStore store, String key) throws ObjectStoreException {
         try {
-            store.get(markOf(clusterId), 0, 1);
+            store.get(key, 0, 1);
             return true;
         } catch (ObjectStoreException e) {
             if (!e.concernsOneObject()) {
@@ -65,18 +107,14 @@ public final class ClusterStore implements ObjectStore {
         }
     }
 
-    private static String markOf(String clusterId) {
-        return Origin.clusterPrefix(clusterId) + MARK;
-    }
-
-    /** Remembers no answer: a single upload into an empty mount point would make it look like the store. */
     private void requirePresent() throws ObjectStoreException {
-        Optional<String> clusterId = owner.get();
-        if (clusterId.isPresent() && !hasObjectsOf(clusterId.get())) {
+        if (isAway()) {
             throw new ObjectStoreException(
                     Kind.UNAVAILABLE,
-                    url + " has none of this cluster's objects. Mount it, or correct remote.storage.url."
-                            + " If they are gone for good, run `flotilla backup declare-lost`");
+                    url + " is not the store that this cluster last used: it lacks "
+                            + expected.mark().get().map(Mark::key).orElse("the mark")
+                            + ". Mount it, or correct remote.storage.url."
+                            + " If the cluster's objects are gone for good, run `flotilla backup declare-lost`");
         }
     }
 

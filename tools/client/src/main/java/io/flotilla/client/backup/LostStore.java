@@ -3,18 +3,21 @@ package io.flotilla.client.backup;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeclareStoreLostRequest;
 import io.flotilla.wire.message.DeclareStoreLostResponse;
+import java.util.Iterator;
+import java.util.Set;
 import java.util.SortedMap;
 
-/** An object store in which no broker finds any of the cluster's objects. Methods throw {@link ClientException}. */
+/** An object store that no broker takes for the cluster's. Methods throw {@link ClientException}. */
 public final class LostStore {
     private final KafkaClient client;
-    private final int broker;
+    private final Set<Integer> brokers;
 
-    private LostStore(KafkaClient client, int broker) {
+    private LostStore(KafkaClient client, Set<Integer> brokers) {
         this.client = client;
-        this.broker = broker;
+        this.brokers = brokers;
     }
 
     /** Asks every broker, and fails if one does not answer or finds objects: then only the others' share or URL is wrong. */
@@ -30,12 +33,22 @@ public final class LostStore {
                         "the store is not lost: broker " + id + " finds this cluster's objects there");
             }
         });
-        return new LostStore(client, isEmpty.firstKey());
+        return new LostStore(client, isEmpty.keySet());
     }
 
     /** Has the brokers use the store as it is. */
     public void accept() {
-        checked(client, client.call(broker, new DeclareStoreLostRequest(false)));
+        client.retry(() -> checked(client, askMetadataLeader()));
+    }
+
+    /** Clients are not told which broker leads the metadata. Returns the last refusal if none does. */
+    private DeclareStoreLostResponse askMetadataLeader() {
+        Iterator<Integer> ids = brokers.iterator();
+        DeclareStoreLostResponse answer;
+        do {
+            answer = client.call(ids.next(), new DeclareStoreLostRequest(false));
+        } while (answer.errorCode() == ErrorCode.NOT_CONTROLLER.code() && ids.hasNext());
+        return answer;
     }
 
     private static DeclareStoreLostResponse checked(KafkaClient client, DeclareStoreLostResponse answer) {
