@@ -128,7 +128,8 @@ class BackupCommandsTest extends CommandFixture {
     private void verifyNamesEachBrokenObject(Path store) throws IOException {
         List<Path> objects;
         try (Stream<Path> files = Files.walk(store)) {
-            objects = files.filter(file -> Files.isRegularFile(file) && !file.endsWith("-mark"))
+            objects = files.filter(file ->
+                            Files.isRegularFile(file) && !file.toString().contains("-mark."))
                     .toList();
         }
         assertThat(objects).hasSizeGreaterThan(7);

@@ -6,7 +6,6 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.wire.message.Message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -28,12 +27,14 @@ public final class ClusterStore implements ObjectStore {
      * @param token random for each claim, so that the marks of other claims do not count; zero before format version 9
      */
     public record Mark(String clusterId, UUID token) {
+        private static final UUID NO_TOKEN = new UUID(0, 0);
+
         public String key() {
             return Origin.clusterPrefix(clusterId) + "-mark" + (hasToken() ? "." + Ids.format(token) : "");
         }
 
         private boolean hasToken() {
-            return !token.equals(Message.ZERO_UUID);
+            return !token.equals(NO_TOKEN);
         }
     }
 

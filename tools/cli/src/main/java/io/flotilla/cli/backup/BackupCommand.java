@@ -101,9 +101,10 @@ public final class BackupCommand implements Runnable {
         try (KafkaClient client = cluster.connect()) {
             LostStore store = LostStore.find(client);
             if (!yes) {
-                throw new CommandException("nothing was changed: no broker finds this cluster's objects. If a share is"
-                        + " unmounted or remote.storage.url is wrong, repair that instead, or it will hide new uploads."
-                        + " Add --yes to give up the records that only the store had");
+                throw new CommandException(
+                        "nothing was changed: no broker finds this cluster's mark in the store. If a share is"
+                                + " unmounted or remote.storage.url is wrong, repair that instead, or it will hide new uploads."
+                                + " Add --yes to give up the records that only the store had");
             }
             store.accept();
             out().println("Declared the store lost. The brokers save again what they have on disk");

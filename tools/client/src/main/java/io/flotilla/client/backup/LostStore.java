@@ -20,7 +20,7 @@ public final class LostStore {
         this.brokers = brokers;
     }
 
-    /** Asks every broker, and fails if one does not answer or finds objects: then only the others' share or URL is wrong. */
+    /** Asks every broker, and fails if one does not answer or finds the mark: then only the others' share or URL is wrong. */
     public static LostStore find(KafkaClient client) {
         SortedMap<Integer, Boolean> isEmpty = client.brokers()
                 .askAll(probe -> checked(client, probe.ask(new DeclareStoreLostRequest(true)))
@@ -29,8 +29,7 @@ public final class LostStore {
                 .answers();
         isEmpty.forEach((id, empty) -> {
             if (!empty) {
-                throw ClientException.fatal(
-                        "the store is not lost: broker " + id + " finds this cluster's objects there");
+                throw ClientException.fatal("the store is not lost: broker " + id + " finds this cluster's mark there");
             }
         });
         return new LostStore(client, isEmpty.keySet());
