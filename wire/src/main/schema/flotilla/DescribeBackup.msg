@@ -41,3 +41,5 @@ response
     untilMs        int64           # when the store gives up the first of the records
     lastUntilMs    int64           # and the last
   limited          bool tag 21     # the sender lacks DESCRIBE on the cluster
+  cutLagMs         int64 = -1 tag 22  # the age of the saved cut, or 0 if it has all that this broker leads; -1 without transactions
+  cutObstacle      string? = null tag 23  # from the metadata leader: what keeps it from saving a newer cut

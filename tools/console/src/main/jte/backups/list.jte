@@ -19,6 +19,9 @@
       <dl class="stats">
         <div><dt>Definitions, ACLs, settings</dt><dd>${ClusterBackup.describe(backup.clusterLagMs())}</dd></div>
         <div><dt>Groups' progress</dt><dd>${ClusterBackup.describe(backup.groupsLagMs())}</dd></div>
+        @if(backup.describeCut().isPresent())
+          <div><dt>Transactions</dt><dd>${backup.describeCut().orElseThrow()}</dd></div>
+        @endif
         <div><dt>Users</dt><dd>${backup.savesUsers() ? ClusterBackup.describe(backup.clusterLagMs()) : "not saved"}</dd></div>
         <div><dt>Topics with a backup</dt><dd>${backup.savedTopics().size()} of ${paging.total()}</dd></div>
       </dl>

@@ -165,7 +165,12 @@ public final class Broker {
         TierComponent tier = new TierComponent(parts, controller.leader());
         all.add(tier);
         RestoreComponent restore = new RestoreComponent(
-                parts, controller.leader(), groups.coordinators(), shareState.coordinators(), tier.services());
+                parts,
+                controller.leader(),
+                groups.coordinators(),
+                shareState.coordinators(),
+                transactions.coordinators(),
+                tier);
         all.add(restore);
         all.add(new BackupStatusComponent(parts, controller.leader(), tier, restore.state()));
         MirrorLinkComponent links = new MirrorLinkComponent(

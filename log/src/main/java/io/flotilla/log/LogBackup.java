@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import io.flotilla.log.fs.PinnedFiles;
 import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.producer.OpenTransaction;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
@@ -86,10 +87,26 @@ public final class LogBackup {
         return offset < log.state().compaction().alteredTo();
     }
 
-    /** Where the closed segments end. Compaction has read no later record. */
-    public long closedOffset() {
+    /** Compaction has read no record from this offset on: those are unstable, or in the active segment. */
+    public long compactableOffset() {
         List<Segment> segments = log.state().segments();
-        return segments.get(segments.size() - 1).baseOffset();
+        return Math.min(
+                log.lastStableOffset(), segments.get(segments.size() - 1).baseOffset());
+    }
+
+    /** Returns a check of whether compaction has changed the log since this call. */
+    public BooleanSupplier watchCompaction() {
+        return log.compaction().watchSwaps();
+    }
+
+    /** Whether the log remembers a transaction. Takes time in proportion to the number of its producers. */
+    public boolean hasTransactions() {
+        return log.state().producers().hasTransactions();
+    }
+
+    /** The first transaction without a marker. */
+    public Optional<OpenTransaction> oldestTransaction() {
+        return log.state().producers().openTransactions().stream().findFirst();
     }
 
     /** Whether the record at an offset is in this replica's files, and its transaction is decided. */

@@ -15,6 +15,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -37,6 +38,9 @@ public final class RecordDeletion {
 
     /** Each gives the first offset that waits for its dead letter in one share group, or {@link Long#MAX_VALUE}. */
     private final List<LongSupplier> letterHolds = new ArrayList<>();
+
+    /** Clients' deletions wait for this. Never fails. */
+    private CompletableFuture<?> trimsMayRun = Futures.done();
 
     /** Retention waits for the positions of groups. */
     private boolean asking;
@@ -65,9 +69,16 @@ public final class RecordDeletion {
                     ErrorCode.OFFSET_OUT_OF_RANGE, "offset " + offset + ", high watermark " + replica.highWatermark()));
         } else if (offset <= replica.logStartOffset()) {
             done.accept(ProduceResult.succeeded(-1, -1, replica.logStartOffset()));
+        } else if (!trimsMayRun.isDone()) {
+            Futures.then(trimsMayRun, replica.loop(), nothing -> deleteBelow(offset, deadlineNanos, done));
         } else {
             appender.startLogAt(offset, deadlineNanos, done);
         }
+    }
+
+    /** Makes {@link #deleteBelow} wait for a future, which must complete within seconds and never fail. */
+    public void deferTrims(CompletableFuture<?> until) {
+        trimsMayRun = until;
     }
 
     /** Holds the log's start for the topic's Iceberg table. */

@@ -19,6 +19,7 @@ import io.flotilla.wire.message.TransactionOutcomesResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,9 @@ import java.util.function.IntSupplier;
 public final class TransactionCoordinators extends Coordinators<TransactionMachine> {
     /** The topic that holds the state of transactional ids. */
     public static final String TOPIC = TopicNames.TRANSACTION_STATE;
+
+    /** For how many milliseconds a cut can delay a commit. */
+    public static final long MAX_HOLD_MS = 500;
 
     private final TransactionServices services;
     private final FeatureGate gate;
@@ -88,6 +92,25 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
         }
         return submit(transactionalId, command)
                 .exceptionally(failure -> refused.apply(CoordinatorException.errorOf(failure)));
+    }
+
+    /**
+     * Makes new commits wait for a cut, up to {@link #MAX_HOLD_MS}. Completes with the partitions of the coordinators here whose earlier
+     * commits have all their markers.
+     */
+    public CompletableFuture<List<Integer>> holdCommits(long cutId) {
+        return partitionsOf(machine -> machine.hold().begin(cutId));
+    }
+
+    /** Ends the hold. Completes with the partitions of the coordinators that have led and held their commits throughout. */
+    public CompletableFuture<List<Integer>> releaseCommits(long cutId) {
+        return partitionsOf(machine -> machine.hold().end(cutId));
+    }
+
+    private CompletableFuture<List<Integer>> partitionsOf(Function<TransactionMachine, Outcome<OptionalInt>> command) {
+        return readAll(command)
+                .thenApply(all ->
+                        all.stream().flatMapToInt(OptionalInt::stream).boxed().toList());
     }
 
     /** Answers what the coordinators on this broker know of open transactions. */

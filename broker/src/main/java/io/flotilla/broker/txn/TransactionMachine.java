@@ -48,6 +48,7 @@ public final class TransactionMachine implements CoordinatorMachine {
     private final Timers timers;
     private final TransactionServices services;
     private final Completions completions;
+    private final CommitHold hold;
     private final HeapAccount heap;
     private final Admissions admissions;
     private final LogThrottle logThrottle;
@@ -62,6 +63,9 @@ public final class TransactionMachine implements CoordinatorMachine {
      */
     private final Set<String> inheritedIds = new HashSet<>();
 
+    /** The keys of {@link #transactions} in state PrepareCommit. */
+    private final Set<String> committing = new HashSet<>();
+
     private boolean loaded;
 
     private record AbortKey(String transactionalId) {}
@@ -73,6 +77,8 @@ public final class TransactionMachine implements CoordinatorMachine {
         this.timers = timers;
         this.services = services;
         this.completions = new Completions(term, timers, services, this::complete, this::rewrite);
+        this.hold =
+                new CommitHold(partition, timers, () -> services.rules().cutsHoldCommits() && !committing.isEmpty());
         this.heap = new HeapAccount(services.heap());
         this.admissions = new Admissions(term, services, heap, maxBatchBytes);
         this.logThrottle = new LogThrottle(services.clock());
@@ -192,6 +198,7 @@ public final class TransactionMachine implements CoordinatorMachine {
     }
 
     private Outcome<Void> complete(String id, boolean awaited) {
+        hold.markersWritten();
         return admissions.complete(id, Objects.requireNonNull(transactions.get(id)), awaited);
     }
 
@@ -231,6 +238,9 @@ public final class TransactionMachine implements CoordinatorMachine {
         if (current.state() != TransactionState.ONGOING && (commit || !v2)) {
             return refuse(ErrorCode.INVALID_TXN_STATE);
         }
+        if (commit && hold.isActive() && services.rules().cutsHoldCommits()) {
+            return defer(hold.await(() -> end(id, client, true, v2, freshId)));
+        }
         if (!v2) {
             return prepare(id, current.prepared(commit, now()), null);
         }
@@ -241,6 +251,10 @@ public final class TransactionMachine implements CoordinatorMachine {
             return withFreshId(fresh -> end(id, client, commit, true, fresh));
         }
         return prepare(id, current.preparedWithNextEpoch(commit, true, freshId, now()), null);
+    }
+
+    CommitHold hold() {
+        return hold;
     }
 
     /** Returns the state of a transactional id, or null. */
@@ -285,6 +299,11 @@ public final class TransactionMachine implements CoordinatorMachine {
             transactions.compute(id, (key, before) -> next);
             ongoing.compute(
                     id, (key, before) -> next != null && next.state() == TransactionState.ONGOING ? next : null);
+            if (next != null && next.state() == TransactionState.PREPARE_COMMIT) {
+                committing.add(id);
+            } else {
+                committing.remove(id);
+            }
         } catch (MalformedMessageException | IndexOutOfBoundsException e) {
             logThrottle.log(
                     LOG.atWarn().setCause(e),

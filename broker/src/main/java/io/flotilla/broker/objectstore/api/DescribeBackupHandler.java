@@ -99,7 +99,9 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                                 .toList())
                         .clusterLagMs(rest.clusterBehindMs())
                         .groupsLagMs(rest.offsetsBehindMs())
-                        .savesUsers(rest.savesUsers()))
+                        .savesUsers(rest.savesUsers())
+                        .cutLagMs(rest.cutBehindMs())
+                        .cutObstacle(visible.all() ? rest.cutObstacle() : null))
                 .thenCombine(undoable(led, state, visible), (builder, undoable) -> builder.undoable(undoable)
                         .build());
     }

@@ -32,9 +32,14 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
         return names.map(image::topic).filter(Objects::nonNull).toList();
     }
 
+    /** Whether one of the {@link #topics} has the start offsets of share groups. */
+    static boolean isShared(TopicInfo internal) {
+        return internal.name().equals(ShareCoordinators.TOPIC);
+    }
+
     /** The offsets of one coordinator in these topics. Completes on any thread. */
     CompletableFuture<List<Offset>> read(TopicInfo internal, PartitionId coordinator, Map<String, UUID> topics) {
-        return internal.name().equals(ShareCoordinators.TOPIC)
+        return isShared(internal)
                 ? shares.read(coordinator, machine -> Outcome.read(starts(machine, new HashSet<>(topics.values()))))
                 : groups.read(coordinator, machine -> Outcome.read(committed(machine, topics)));
     }

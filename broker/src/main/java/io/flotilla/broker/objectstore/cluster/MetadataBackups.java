@@ -171,6 +171,11 @@ final class MetadataBackups {
         return since == null ? 0 : context.tier().elapsedMs() - since;
     }
 
+    /** Whether the store has the metadata up to an offset. */
+    boolean hasSaved(long offset) {
+        return complete.position() >= offset;
+    }
+
     boolean isCaughtUp() {
         return lost.isEmpty() && complete.equals(context.revision(context.image()));
     }

@@ -9,6 +9,7 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.undo.Undoable;
@@ -42,6 +43,8 @@ public final class StateBackups {
     private final BackupContext context;
     private final MetadataBackups metadata;
     private final OffsetBackups offsets;
+    private final CutParticipant participant;
+    private final CutBackups cuts;
     private final KeptTopics kept;
     private final StateAudit audit;
     private final StateTakeover takeover;
@@ -53,15 +56,30 @@ public final class StateBackups {
      *
      * @param clusterBehindMs -1 unless this broker leads the metadata
      * @param offsetsBehindMs of this broker's coordinators
+     * @param cutBehindMs the age of the saved cut, unless it has all that this broker leads; -1 if the cluster needs no cut
+     * @param cutObstacle what keeps the metadata leader from saving a newer cut, or null
      */
-    public record Status(long clusterBehindMs, long offsetsBehindMs, boolean savesUsers) {}
+    public record Status(
+            long clusterBehindMs,
+            long offsetsBehindMs,
+            boolean savesUsers,
+            long cutBehindMs,
+            @Nullable String cutObstacle) {}
 
-    public StateBackups(BackupContext context, Replicas replicas, GroupOffsets groups, ControllerClient brokers) {
+    public StateBackups(
+            BackupContext context,
+            Replicas replicas,
+            GroupOffsets groups,
+            CutParticipant participant,
+            ControllerClient brokers,
+            LeaderTable leaders) {
         this.context = context;
         this.takeover = new StateTakeover(context, replicas);
         this.unknown = new UnknownTopics(context, takeover);
         this.metadata = new MetadataBackups(context, takeover);
         this.offsets = new OffsetBackups(context, replicas, groups, brokers, takeover);
+        this.participant = participant;
+        this.cuts = new CutBackups(context, brokers, leaders, takeover, metadata::hasSaved);
         this.kept = new KeptTopics(context);
         TierSettings settings = context.tier().settings();
         this.audit = new StateAudit(context, () -> Stream.concat(metadata.folders(), offsets.folders())
@@ -73,6 +91,7 @@ public final class StateBackups {
                         Math.min(settings.pollMs(), settings.backupIntervalMs()),
                         "save the offsets of groups to",
                         offsets::poll),
+                task(settings.pollMs(), "save a cut to", this::pollCuts),
                 task(settings.pollMs(), "mark a deleted topic in", kept::poll),
                 task(settings.pollMs(), "look for lost topics in", unknown::poll),
                 task(settings.pollMs(), "delete old revisions from", this::sweepFolders),
@@ -92,6 +111,11 @@ public final class StateBackups {
                     return own;
                 })
                 .thenRun(() -> {});
+    }
+
+    private CompletableFuture<Void> pollCuts() {
+        participant.poll();
+        return cuts.poll();
     }
 
     /** Takes one folder at a time, and stops at the first failure. */
@@ -120,6 +144,11 @@ public final class StateBackups {
         return Math.max(metadata.behindMs(), offsets.behindMs());
     }
 
+    /** The age of the cut that a restore would take, in milliseconds; 0 if the cluster needs none. */
+    public long cutAgeMs() {
+        return participant.ageMs();
+    }
+
     /** Checks one saved object. Call it on the metadata loop. */
     public CompletableFuture<Void> spotCheck() {
         return audit.spotCheck();
@@ -127,9 +156,20 @@ public final class StateBackups {
 
     /** Call it on the metadata loop. */
     public List<BackupAlert> alerts() {
-        return Stream.of(problem().stream(), takeover.alerts().stream(), unknown.alerts().stream())
+        return Stream.of(problem().stream(), oldCut().stream(), takeover.alerts().stream(), unknown.alerts().stream())
                 .flatMap(alerts -> alerts)
                 .toList();
+    }
+
+    private Optional<BackupAlert> oldCut() {
+        long ageMs = cutAgeMs();
+        return cuts.obstacle()
+                .filter(obstacle -> ageMs > context.tier().settings().maxLagMs())
+                .map(obstacle -> new BackupAlert(
+                        BackupAlert.Kind.BACKUP_CUT_OLD,
+                        "",
+                        "a restore would lack the transactions of the last " + ageMs / 60_000 + " minutes, because "
+                                + obstacle));
     }
 
     private Optional<BackupAlert> problem() {
@@ -150,15 +190,23 @@ public final class StateBackups {
     public CompletableFuture<Status> status() {
         return completedFuture(offsets)
                 .thenComposeAsync(OffsetBackups::isCaughtUp, context.loop())
-                .thenApplyAsync(this::status, context.loop());
+                .thenCombineAsync(context.loop().call(this::cutBehindMs), this::status, context.loop());
     }
 
-    private Status status(boolean hasAllOffsets) {
+    private CompletableFuture<Long> cutBehindMs() {
+        return CutScope.isNeeded(context)
+                ? participant.isCaughtUp().thenApply(isCaughtUp -> isCaughtUp ? 0 : Math.max(1, cutAgeMs()))
+                : completedFuture(-1L);
+    }
+
+    private Status status(boolean hasAllOffsets, long cutBehindMs) {
         long clusterMs = metadata.isCaughtUp() && !audit.isInDoubt() ? 0 : Math.max(1, metadata.behindMs());
         return new Status(
                 context.leaderTerm().get().isPresent() ? clusterMs : -1,
                 hasAllOffsets && !audit.isInDoubt() ? 0 : Math.max(1, offsets.behindMs()),
-                context.layers().apply(context.image()).value(UploadProperties.BACKUP_USERS));
+                context.layers().apply(context.image()).value(UploadProperties.BACKUP_USERS),
+                cutBehindMs,
+                cuts.obstacle().orElse(null));
     }
 
     /** Reads a running cluster's saved state and offsets, and names the objects that are corrupt or missing. Blocks. */

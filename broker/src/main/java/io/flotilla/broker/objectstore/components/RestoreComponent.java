@@ -18,6 +18,7 @@ import io.flotilla.broker.objectstore.api.RestoreTopicHandler;
 import io.flotilla.broker.objectstore.api.VerifyRemoteHandler;
 import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.broker.objectstore.cluster.BackupContext;
+import io.flotilla.broker.objectstore.cluster.CutParticipant;
 import io.flotilla.broker.objectstore.cluster.GroupOffsets;
 import io.flotilla.broker.objectstore.cluster.RestoreCheck;
 import io.flotilla.broker.objectstore.cluster.StateBackups;
@@ -34,11 +35,14 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.ShareCoordinators;
+import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.CheckRestoreResponse;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.Message;
+import io.flotilla.wire.message.TakeCutRequest;
+import io.flotilla.wire.message.TakeCutResponse;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +59,7 @@ public final class RestoreComponent implements Component {
     private final MetadataLeader controller;
     private final RemoteCalls store;
     private final StoreJobs jobs;
+    private final @Nullable CutParticipant cuts;
     private final @Nullable StateBackups state;
     private final RecentOffsets offsets = new RecentOffsets();
     private final PeriodicTask forgetting;
@@ -64,21 +69,26 @@ public final class RestoreComponent implements Component {
             MetadataLeader controller,
             GroupCoordinators groups,
             ShareCoordinators shares,
-            @Nullable TierServices services) {
+            TransactionCoordinators transactions,
+            TierComponent tier) {
         EventLoop loop = parts.metadataLoop();
+        TierServices services = tier.services();
         this.parts = parts;
         this.controller = controller;
         this.store = new RemoteCalls(loop, services == null ? null : services.store());
         this.jobs = new StoreJobs(store, parts.environment().scheduler());
         this.forgetting = PeriodicTask.every(loop, KEEP_OFFSETS_MS, offsets::forgetIfIdle);
-        this.state = services == null
-                ? null
-                : new StateBackups(
-                        new BackupContext(
-                                loop, services, parts.metadata(), parts::layers, this::leaderTerm, controller),
-                        parts.replicas(),
-                        new GroupOffsets(groups, shares),
-                        parts.controller());
+        if (services == null) {
+            this.cuts = null;
+            this.state = null;
+        } else {
+            BackupContext context =
+                    new BackupContext(loop, services, parts.metadata(), parts::layers, this::leaderTerm, controller);
+            GroupOffsets progress = new GroupOffsets(groups, shares);
+            this.cuts = new CutParticipant(context, parts.replicas(), transactions, progress, tier::partitions);
+            this.state =
+                    new StateBackups(context, parts.replicas(), progress, cuts, parts.controller(), parts.leaders());
+        }
     }
 
     private OptionalInt leaderTerm() {
@@ -96,6 +106,7 @@ public final class RestoreComponent implements Component {
                 new ListSavedTopicsHandler(jobs, parts.metadata()),
                 Handler.of(DescribeSavedTopicRequest.class, Access.checkedByHandler(), this::describeSaved),
                 Handler.of(CheckRestoreRequest.class, Access.checkedByHandler(), this::check),
+                Handler.of(TakeCutRequest.class, Access.cluster(Operation.CLUSTER_ACTION), this::takeCut),
                 new FinishRestoreHandler(controller),
                 new RestoreTopicHandler(
                         jobs,
@@ -112,6 +123,14 @@ public final class RestoreComponent implements Component {
                         .map(SchemaMerge.Factory::start)),
                 new VerifyRemoteHandler(store, parts.metadata(), parts.replicas()),
                 new DescribeRemoteHandler(this::storeProblem, parts.metadata(), parts.replicas()));
+    }
+
+    private CompletableFuture<TakeCutResponse> takeCut(RequestContext context, TakeCutRequest request) {
+        return cuts != null
+                ? cuts.handle(request)
+                : CompletableFuture.completedFuture(TakeCutResponse.builder()
+                        .failure("broker " + parts.config().nodeId() + " has no object store")
+                        .build());
     }
 
     private @Nullable String storeProblem() {

@@ -15,6 +15,7 @@ public record BackupAlert(Kind kind, String partition, String message, long supe
         BACKUP_LOST,
         BACKUP_FAILING,
         BACKUP_BEHIND,
+        BACKUP_CUT_OLD,
         BACKUP_STOPPED,
         STORE_CREDENTIAL_EXPIRING,
         STORE_LOST_OBJECTS,

@@ -29,6 +29,7 @@ final class CopyUploads implements Job {
     private final Leadership leader;
     private final PartitionCopy copy;
     private final StableOffsets stable;
+    private final PendingCut cut;
     private final TierServices services;
     private final Slots slots;
     private final RandomGenerator nonces;
@@ -45,7 +46,14 @@ final class CopyUploads implements Job {
     private long nextRoundMs = Long.MIN_VALUE;
     private long pausedUntilMs = Long.MIN_VALUE;
 
-    CopyUploads(Leadership leader, PartitionCopy copy, StableOffsets stable, TierServices services, Slots slots) {
+    CopyUploads(
+            Leadership leader,
+            PartitionCopy copy,
+            StableOffsets stable,
+            PendingCut cut,
+            TierServices services,
+            Slots slots) {
+        this.cut = cut;
         this.stable = stable;
         this.leader = leader;
         this.copy = copy;
@@ -75,7 +83,7 @@ final class CopyUploads implements Job {
                 || saved.startOffset() != leader.log().logStartOffset()
                 || isWornOut()
                 || (saved.endOffset() < leader.log().lastStableOffset()
-                        && (isUrgent || services.elapsedMs() >= nextRoundMs));
+                        && (isUrgent || cut.urges(saved.endOffset()) || services.elapsedMs() >= nextRoundMs));
     }
 
     /** Whether the next upload replaces the saved generation instead of extending it. */
@@ -164,7 +172,7 @@ final class CopyUploads implements Job {
         if (leader.log().backup().isCompactedFrom(draft.endOffset())) {
             aimAtStableOffset();
             // A restore would abort a replacing record without its marker.
-            long compactable = Math.min(targetOffset, leader.log().backup().closedOffset());
+            long compactable = leader.log().backup().compactableOffset();
             targetOffset = Math.max(targetOffset, stable.endCovering(compactable));
             minEndOffset = targetOffset;
         }

@@ -11,13 +11,14 @@ import io.flotilla.wire.format.FormatGate;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies the committed manifest to the object store, for a restore. New objects wait for the backup interval, and so do merges.
+ * Copies the committed manifest to the object store, for a restore. New objects wait for the backup interval or a cut, and so do merges.
  * A new log start does not wait, so that deleted records do not come back.
  */
 final class ManifestBackup implements Job {
     private final Leadership leader;
     private final UndoWindow undo;
     private final StableOffsets stable;
+    private final PendingCut cut;
     private final TierServices services;
     private final ListWriter writer;
     private final ReplacedObjects replaced;
@@ -28,7 +29,8 @@ final class ManifestBackup implements Job {
 
     private long dueMs;
 
-    ManifestBackup(Leadership leader, UndoWindow undo, StableOffsets stable, TierServices services) {
+    ManifestBackup(Leadership leader, UndoWindow undo, StableOffsets stable, PendingCut cut, TierServices services) {
+        this.cut = cut;
         this.stable = stable;
         this.leader = leader;
         this.undo = undo;
@@ -51,9 +53,10 @@ final class ManifestBackup implements Job {
         if (!leader.replica().isTiered()) {
             return false;
         }
+        long end = leader.log().manifest().endOffset();
         return leader.log().logStartOffset() != savedStart
-                || ((leader.log().manifest().endOffset() != savedEnd || replaced.awaitsSave())
-                        && services.elapsedMs() >= dueMs);
+                || (end != savedEnd && cut.isCompletedBy(end))
+                || ((end != savedEnd || replaced.awaitsSave()) && services.elapsedMs() >= dueMs);
     }
 
     @Override

@@ -36,6 +36,16 @@ public record TierSettings(
         return Math.min(uploadIntervalMs, backupIntervalMs);
     }
 
+    /** The time between two cuts, in milliseconds. Each cut uploads all saved partitions, so it comes no sooner than they would. */
+    public long cutIntervalMs() {
+        return Math.max(uploadIntervalMs, backupIntervalMs);
+    }
+
+    /** How long undo lists keep the records of a cut even without a delete delay, in milliseconds: 15 minutes by default. */
+    public long cutKeepMs() {
+        return 15 * cutIntervalMs();
+    }
+
     /** The time between two spot checks for lost objects, in milliseconds: 30 s by default. */
     public long spotCheckMs() {
         return Math.max(maxBackoffMs(), sweepIntervalMs / 120);

@@ -10,6 +10,7 @@ import io.flotilla.broker.objectstore.undo.Undoable;
 import io.flotilla.broker.objectstore.write.BackupAlert.Kind;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.wire.message.TakeCutResponse.Mark;
 import io.flotilla.wire.record.BatchCursor;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -75,6 +76,7 @@ final class TieredPartition {
     private final List<PartitionAudit> audits;
     private final BackupLag backupLag = new BackupLag();
     private final StableOffsets stable = new StableOffsets();
+    private final PendingCut cut = new PendingCut();
 
     /** The job that ran last is at the end. */
     private final Deque<Turn> turns = new ArrayDeque<>();
@@ -106,8 +108,8 @@ final class TieredPartition {
         this.leader = leader;
         this.services = services;
         this.undo = new UndoWindow(leader, services, this::sweepCopies, this::gate);
-        this.uploads = new Uploads(leader, services);
-        this.manifestBackup = new ManifestBackup(leader, undo, stable, services);
+        this.uploads = new Uploads(leader, cut, services);
+        this.manifestBackup = new ManifestBackup(leader, undo, stable, cut, services);
         this.copy = new PartitionCopy(leader, undo, services, formatVersion);
         this.gate = new DeletionGate(leader, undo, manifestBackup.replaced(), copy, services);
         this.takeover = new Takeover(leader, copy, services, this::usesStore);
@@ -125,7 +127,7 @@ final class TieredPartition {
         add(manifestBackup);
         add(new Expiry(leader, undo, manifestBackup, gate, services.store()));
         add(new Sweep(leader, undo, gate, services));
-        add(new CopyUploads(leader, copy, stable, services, copySlots));
+        add(new CopyUploads(leader, copy, stable, cut, services, copySlots));
         add(new CopySweep(leader, gate, copy, manifestBackup, services));
         add(undo);
         add(superseded);
@@ -199,6 +201,7 @@ final class TieredPartition {
         }
         stable.sample(leader.log());
         stable.forgetBelow(copy.mode().isSaved() ? savedOffset() : Long.MAX_VALUE);
+        cut.check(savedOffset());
         uploads.refresh();
         repair.refresh();
         // With known losses, readers miss them all the time, and audits already come early.
@@ -304,6 +307,27 @@ final class TieredPartition {
     CompletableFuture<Optional<BackupStatus>> confirmedStatus() {
         return leader.confirm()
                 .handle((confirmed, failure) -> failure == null ? Optional.of(status()) : Optional.empty());
+    }
+
+    /** Marks the log for a cut, and begins to upload it. Empty unless a majority confirms the leader. */
+    CompletableFuture<Optional<CutUpload>> markForCut() {
+        return leader.confirm().handle((confirmed, failure) -> {
+            if (failure != null) {
+                return Optional.empty();
+            }
+            CutUpload upload = cut.mark(leader, savedOffset());
+            poll();
+            return Optional.of(upload);
+        });
+    }
+
+    /** Whether a restore from a cut with this mark would lack nothing of the log, and revive nothing. */
+    boolean isUnchangedSince(@Nullable Mark mark) {
+        ReplicaView replica = leader.replica();
+        return (mark != null
+                        && mark.endOffset() == replica.highWatermark()
+                        && mark.startOffset() == replica.logStartOffset())
+                || !leader.log().backup().hasTransactions();
     }
 
     /** How far the partition is saved now. */

@@ -10,15 +10,20 @@ import io.flotilla.broker.objectstore.undo.Undoable;
 import io.flotilla.broker.objectstore.write.TieredPartition.Gauges;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.message.TakeCutResponse.Mark;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -119,16 +124,38 @@ public final class TieredPartitions {
 
     /** Asks each partition led here how far it is saved. Completes on any thread. */
     public CompletableFuture<List<BackupStatus>> statuses(boolean onlyConfirmed) {
+        return ask(
+                topic -> true,
+                partition -> onlyConfirmed
+                        ? partition.confirmedStatus()
+                        : CompletableFuture.completedFuture(Optional.of(partition.status())));
+    }
+
+    /** Marks the logs of some topics that are led here, and begins to upload them. Completes on any thread. */
+    public CompletableFuture<List<CutUpload>> markForCut(Predicate<UUID> topics) {
+        return ask(topics, TieredPartition::markForCut);
+    }
+
+    /** Whether a cut has all transactions of the partitions of some topics that are led here. Completes on any thread. */
+    public CompletableFuture<Boolean> areUnchangedSince(List<CutUpload> cut, Predicate<UUID> topics) {
+        Map<PartitionId, Mark> marks = cut.stream()
+                .map(CutUpload::mark)
+                .collect(Collectors.toMap(mark -> new PartitionId(mark.topicId(), mark.partition()), mark -> mark));
+        return ask(
+                        topics,
+                        partition -> CompletableFuture.completedFuture(Optional.of(partition.isUnchangedSince(
+                                marks.get(partition.leader().replica().id())))))
+                .thenApply(each -> !each.contains(false));
+    }
+
+    /** Asks each partition of some topics that is led here, on its loop. */
+    private <T> CompletableFuture<List<T>> ask(
+            Predicate<UUID> topics, Function<TieredPartition, CompletableFuture<Optional<T>>> question) {
         poll();
-        List<CompletableFuture<Optional<BackupStatus>>> asked = partitions.values().stream()
-                .filter(partition -> partition.leader().isCurrent())
-                .map(partition -> partition
-                        .leader()
-                        .replica()
-                        .loop()
-                        .call(() -> onlyConfirmed
-                                ? partition.confirmedStatus()
-                                : CompletableFuture.completedFuture(Optional.of(partition.status()))))
+        List<CompletableFuture<Optional<T>>> asked = partitions.values().stream()
+                .filter(partition -> partition.leader().isCurrent()
+                        && topics.test(partition.leader().origin().topicId()))
+                .map(partition -> partition.leader().replica().loop().call(() -> question.apply(partition)))
                 .toList();
         return Futures.all(asked)
                 .thenApply(all -> all.stream().flatMap(Optional::stream).toList());

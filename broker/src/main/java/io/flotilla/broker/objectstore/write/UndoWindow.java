@@ -112,12 +112,23 @@ final class UndoWindow implements Job {
     }
 
     private boolean isWanted(DeletedRange range) {
-        return isSupported() && !range.isEmpty() && settings().delaysDeletion();
+        return isSupported() && !range.isEmpty() && delayMs() > 0;
+    }
+
+    /** A restore from the last cut needs what a partition with transactions has lost since, whatever the topic's own delay is. */
+    private long delayMs() {
+        long own = settings().deleteDelayMs();
+        long forCuts = services.settings().cutKeepMs();
+        return own < forCuts
+                        && services.allows(FormatGate.TRANSACTION_CUTS)
+                        && leader.log().backup().hasTransactions()
+                ? forCuts
+                : own;
     }
 
     private CompletableFuture<Void> keep(DeletedRange range) {
         return isWanted(range)
-                ? read().thenCompose(found -> save(found.plus(range, settings().deleteDelayMs())))
+                ? read().thenCompose(found -> save(found.plus(range, delayMs())))
                 : completedFuture(null);
     }
 
@@ -138,11 +149,11 @@ final class UndoWindow implements Job {
 
     /** The hold that records get if they leave the backup now; empty if the topic has no delay. */
     Optional<Hold> nextHold() {
-        return isSupported() && settings().delaysDeletion() ? Optional.of(holdFrom(nowMs())) : Optional.empty();
+        return isSupported() && delayMs() > 0 ? Optional.of(holdFrom(nowMs())) : Optional.empty();
     }
 
     private Hold holdFrom(long deletedMs) {
-        long delayMs = settings().deleteDelayMs();
+        long delayMs = delayMs();
         return leader.replica().isCleanupPaused()
                 ? Hold.indefinite(Hold.Reason.UNDO_WINDOW)
                 : new Hold(Hold.Reason.UNDO_WINDOW, deletedMs + Math.min(delayMs / 10, MAX_GRACE_MS))

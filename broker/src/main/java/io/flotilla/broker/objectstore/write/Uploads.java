@@ -25,6 +25,7 @@ final class Uploads implements Job {
 
     private final Leadership leader;
     private final ReplicaView replica;
+    private final PendingCut cut;
     private final TierServices services;
     private final RandomGenerator nonces;
 
@@ -39,7 +40,8 @@ final class Uploads implements Job {
 
     private long pausedUntilMs = Long.MIN_VALUE;
 
-    Uploads(Leadership leader, TierServices services) {
+    Uploads(Leadership leader, PendingCut cut, TierServices services) {
+        this.cut = cut;
         this.leader = leader;
         this.replica = leader.replica();
         this.services = services;
@@ -91,6 +93,7 @@ final class Uploads implements Job {
         return hasWork()
                 && !yieldsToProducers()
                 && (lagMs() >= settings.uploadIntervalMs()
+                        || cut.urges(log().uploadOffset())
                         || log().completesSegment()
                         || log().uploadableBytes() >= settings.objectBytes());
     }

@@ -26,6 +26,7 @@ final class BackupFormat {
         String cluster = ClusterBackup.describe(backup.clusterLagMs());
         out.println("Topic definitions, ACLs, quotas, settings: " + cluster);
         out.println("Groups' progress: " + ClusterBackup.describe(backup.groupsLagMs()));
+        backup.describeCut().ifPresent(cut -> out.println("Transactions: " + Escapes.line(cut)));
         out.println("Users: " + (backup.savesUsers() ? cluster : "not saved (backup.users.enable is false)"));
         out.println();
         listing(backup.topics()).print(out, false);
@@ -87,6 +88,10 @@ final class BackupFormat {
                 backup.clusterLagMs(),
                 "groupsLagMs",
                 backup.groupsLagMs(),
+                "cutLagMs",
+                backup.cutLagMs() < 0 ? null : backup.cutLagMs(),
+                "cutObstacle",
+                backup.cutObstacle(),
                 "savesUsers",
                 backup.savesUsers(),
                 "topics",

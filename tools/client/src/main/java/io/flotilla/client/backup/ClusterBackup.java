@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param limited whether it has only the topics that the user may describe
  * @param clusterLagMs of topics' definitions, ACLs, quotas and settings
  * @param groupsLagMs of groups' progress
+ * @param cutLagMs the age of the cut at which a restore would end transactions; 0 if it has them all, and -1 if the cluster has none
+ * @param cutObstacle what keeps the cluster from saving a newer cut, if anything
  * @param topics the worst first, then by name
  * @param undoable the deletions that a restore can still undo, by topic and cause
  * @param advice what an operator should know, although the backup works
@@ -41,6 +44,8 @@ public record ClusterBackup(
         boolean limited,
         @Nullable Long clusterLagMs,
         @Nullable Long groupsLagMs,
+        long cutLagMs,
+        @Nullable String cutObstacle,
         boolean savesUsers,
         List<TopicBackup> topics,
         List<Deletion> undoable,
@@ -81,6 +86,11 @@ public record ClusterBackup(
                 leader.limited(),
                 leader.clusterLagMs() < 0 ? null : leader.clusterLagMs(),
                 leader.hasStore() && survey.failures().isEmpty() ? groupsLagMs : null,
+                answers.stream()
+                        .mapToLong(DescribeBackupResponse::cutLagMs)
+                        .max()
+                        .orElseThrow(),
+                leader.cutObstacle(),
                 leader.savesUsers(),
                 merge(leader.topics(), answers),
                 mergeUndoable(answers),
@@ -191,6 +201,7 @@ public record ClusterBackup(
     public boolean isCaughtUp() {
         return Objects.equals(clusterLagMs, 0L)
                 && Objects.equals(groupsLagMs, 0L)
+                && cutLagMs <= 0
                 && savedTopics().stream().allMatch(topic -> topic.state() == TopicBackup.State.CAUGHT_UP);
     }
 
@@ -198,6 +209,13 @@ public record ClusterBackup(
     public List<String> problems() {
         return Stream.concat(brokerProblems.stream(), topics.stream().flatMap(topic -> topic.problem().stream()))
                 .toList();
+    }
+
+    /** How far the cut is behind and why, in words; empty if the cluster has no transactions. */
+    public Optional<String> describeCut() {
+        return cutLagMs < 0
+                ? Optional.empty()
+                : Optional.of(describe(cutLagMs) + (cutLagMs == 0 || cutObstacle == null ? "" : ": " + cutObstacle));
     }
 
     /** A lag in words. */

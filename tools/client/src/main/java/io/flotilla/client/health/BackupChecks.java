@@ -40,6 +40,7 @@ final class BackupChecks {
                         Kind.BACKUP_LOST,
                         Kind.BACKUP_FAILING,
                         Kind.BACKUP_BEHIND,
+                        Kind.BACKUP_CUT_OLD,
                         Kind.BACKUP_STOPPED,
                         Kind.STORE_CREDENTIAL_EXPIRING,
                         Kind.STORE_LOST_OBJECTS,

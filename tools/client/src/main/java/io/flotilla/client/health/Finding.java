@@ -83,6 +83,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BACKUP_LOST(Severity.WARNING, "A restore would be incomplete. " + Kind.CHECK_BUCKET),
         BACKUP_FAILING(Severity.WARNING, "The brokers keep retrying. `flotilla backup status` lists every topic."),
         BACKUP_BEHIND(Severity.WARNING, "Look for a slow store or an open transaction; see `flotilla backup status`."),
+        BACKUP_CUT_OLD(
+                Severity.WARNING,
+                "End that transaction, or repair that partition; `flotilla backup status` shows the progress."),
         BACKUP_STOPPED(
                 Severity.WARNING,
                 "Check log.backup.enable on every broker, or set the topic's backup.enable: true continues the backup, and false deletes it."),

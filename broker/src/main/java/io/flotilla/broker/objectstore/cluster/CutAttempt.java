@@ -1,0 +1,206 @@
+package io.flotilla.broker.objectstore.cluster;
+
+import io.flotilla.broker.config.properties.UploadProperties;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.write.TierSettings;
+import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.broker.txn.TransactionCoordinators;
+import io.flotilla.log.model.Deadlines;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.SavedCut;
+import io.flotilla.wire.message.TakeCutRequest;
+import io.flotilla.wire.message.TakeCutResponse;
+import io.flotilla.wire.message.TakeCutResponse.Mark;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of the metadata leader to take a cut. Its futures fail with {@link VoidCutException}. Runs on the metadata loop. */
+final class CutAttempt {
+    /** Says why an attempt gives no cut, in words for the operator. */
+    static final class VoidCutException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        VoidCutException(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    private final BackupContext context;
+    private final ControllerClient client;
+    private final long id;
+    private final CutScope scope;
+    /** Only those that lead something, because a broker that is down would use up the hold. */
+    private final Set<Integer> brokers = new TreeSet<>();
+
+    private final List<SavedCut.Offset> offsets = new ArrayList<>();
+    private final Map<PartitionId, Mark> marks = new HashMap<>();
+    /** The broker of each transaction coordinator that holds its commits. */
+    private Map<PartitionId, Integer> holders = Map.of();
+
+    CutAttempt(BackupContext context, ControllerClient client, long id) {
+        this.context = context;
+        this.client = client;
+        this.id = id;
+        this.scope = CutScope.of(context);
+    }
+
+    /** Takes the cut. A restore cannot use it before {@link #pollUploads} has found the uploads complete. */
+    CompletableFuture<SavedCut> take(LeaderTable leaders) {
+        return CompletableFuture.completedFuture(leaders)
+                .thenAccept(this::findBrokers)
+                .thenCompose(nothing -> holdAndMark().exceptionallyCompose(failure -> ask(CutStep.RELEASE)
+                        .handle((answers, another) -> failure)
+                        .thenCompose(CompletableFuture::failedFuture)))
+                .thenCompose(nothing -> ask(CutStep.RELEASE))
+                .thenApply(answers -> {
+                    if (!coordinators(answers, scope.transactionCoordinators(), "lost its hold on commits")
+                            .equals(holders)) {
+                        throw new VoidCutException("a transaction coordinator has moved");
+                    }
+                    return toSaved();
+                });
+    }
+
+    private void findBrokers(LeaderTable leaders) {
+        Stream.of(scope.transactionCoordinators(), scope.groupCoordinators(), scope.logs())
+                .flatMap(List::stream)
+                .forEach(partition -> {
+                    LeaderTable.Leader leader = leaders.leader(partition);
+                    if (leader == null) {
+                        throw new VoidCutException(scope.name(partition) + " has no leader");
+                    }
+                    brokers.add(leader.brokerId());
+                });
+    }
+
+    private CompletableFuture<Void> holdAndMark() {
+        return ask(CutStep.HOLD_COMMITS)
+                .thenCompose(answers -> {
+                    holders = coordinators(
+                            answers, scope.transactionCoordinators(), "has moved, or has a commit without its markers");
+                    return ask(CutStep.READ_OFFSETS);
+                })
+                .thenCompose(answers -> {
+                    coordinators(answers, scope.groupCoordinators(), "has no confirmed leader");
+                    answers.values().forEach(answer -> answer.offsets().forEach(this::add));
+                    return ask(CutStep.MARK_LOGS);
+                })
+                .thenAccept(answers ->
+                        answers.values().forEach(answer -> answer.marks().forEach(this::add)));
+    }
+
+    private void add(TakeCutResponse.Offset each) {
+        offsets.add(new SavedCut.Offset(
+                each.group(), each.topicId(), each.partition(), each.offset(), each.metadata(), each.shared()));
+    }
+
+    private void add(Mark mark) {
+        PartitionId partition = new PartitionId(mark.topicId(), mark.partition());
+        if (marks.put(partition, mark) != null) {
+            throw new VoidCutException(scope.name(partition) + " has changed its leader");
+        }
+    }
+
+    /** Returns the broker of each expected coordinator. Exactly one must have answered for it. */
+    private Map<PartitionId, Integer> coordinators(
+            Map<Integer, TakeCutResponse> answers, List<PartitionId> expected, String otherwise) {
+        Map<PartitionId, Integer> found = new HashMap<>();
+        answers.forEach((broker, answer) -> answer.coordinators().forEach(each -> {
+            PartitionId partition = new PartitionId(each.topicId(), each.partition());
+            if (found.put(partition, broker) != null) {
+                throw new VoidCutException(scope.name(partition) + " has changed its leader");
+            }
+        }));
+        for (PartitionId partition : expected) {
+            if (!found.containsKey(partition)) {
+                throw new VoidCutException(scope.name(partition) + " " + otherwise);
+            }
+        }
+        return found;
+    }
+
+    private SavedCut toSaved() {
+        // A restore takes a partition that the cut does not list for one that was created after it.
+        CutScope now = CutScope.of(context);
+        if (!now.logs().equals(scope.logs()) || !now.groupCoordinators().equals(scope.groupCoordinators())) {
+            throw new VoidCutException("the cluster's topics have changed");
+        }
+        Set<UUID> covered = scope.covered().stream().map(TopicInfo::id).collect(Collectors.toSet());
+        List<SavedCut.Topic> topics = now.image().topics().stream()
+                .filter(topic -> !BackupMode.isExcluded(topic.name()))
+                .map(topic -> covered.contains(topic.id())
+                        ? new SavedCut.Topic(topic.id(), true, marksOf(topic))
+                        : new SavedCut.Topic(topic.id(), false, List.of()))
+                .toList();
+        TierSettings settings = context.tier().settings();
+        long delayMs = context.layers().apply(now.image()).value(UploadProperties.DELETE_DELAY_MS);
+        long nowMs = context.nowMs();
+        return new SavedCut(
+                nowMs,
+                nowMs + settings.maxLagMs(),
+                Deadlines.after(nowMs, Math.max(delayMs, settings.cutKeepMs())),
+                topics,
+                offsets);
+    }
+
+    private List<SavedCut.Partition> marksOf(TopicInfo topic) {
+        return CutScope.partitions(List.of(topic)).stream()
+                .map(partition -> Optional.ofNullable(marks.get(partition))
+                        .orElseThrow(() -> new VoidCutException(scope.name(partition) + " has no confirmed leader")))
+                .map(mark -> new SavedCut.Partition(
+                        mark.startOffset(), mark.stableOffset(), mark.endOffset(), mark.term(), mark.transactional()))
+                .toList();
+    }
+
+    /** Completes with what an upload waits for, or with nothing if the store has all marked logs. */
+    CompletableFuture<Optional<String>> pollUploads() {
+        return ask(CutStep.POLL_UPLOADS).thenApply(answers -> answers.values().stream()
+                .map(TakeCutResponse::uploading)
+                .filter(Objects::nonNull)
+                .findFirst());
+    }
+
+    /** Tells all brokers that a restore now takes this cut. Never fails. */
+    CompletableFuture<?> announce() {
+        return client.askAll(
+                context.image().brokers().keySet(),
+                ApiKey.TAKE_CUT,
+                new TakeCutRequest(id, CutStep.SAVED.code),
+                TransactionCoordinators.MAX_HOLD_MS);
+    }
+
+    private CompletableFuture<SortedMap<Integer, TakeCutResponse>> ask(CutStep step) {
+        return client.<TakeCutResponse>askAll(
+                        brokers, ApiKey.TAKE_CUT, new TakeCutRequest(id, step.code), ControllerClient.TIMEOUT_MS)
+                .thenApplyAsync(
+                        answers -> {
+                            brokers.forEach(broker -> check(broker, answers.get(broker)));
+                            return answers;
+                        },
+                        context.loop());
+    }
+
+    private static void check(int broker, @Nullable TakeCutResponse answer) {
+        if (answer == null || answer.errorCode() != ErrorCode.NONE.code()) {
+            throw new VoidCutException("broker " + broker + " does not answer");
+        } else if (answer.failure() != null) {
+            throw new VoidCutException(answer.failure());
+        }
+    }
+}

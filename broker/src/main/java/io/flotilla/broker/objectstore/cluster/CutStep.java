@@ -1,0 +1,30 @@
+package io.flotilla.broker.objectstore.cluster;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/** The steps of a cut, in their order. Each begins once all brokers have answered the previous one. */
+enum CutStep {
+    /** Transaction coordinators stop deciding commits, and finish those under way. */
+    HOLD_COMMITS(0),
+    /** Precedes the marks, so that these include the output of every group that commits without a transaction. */
+    READ_OFFSETS(1),
+    /** Leaders note where their logs stand, and begin to upload them. */
+    MARK_LOGS(2),
+    /** Commits go on. Each coordinator confirms that it has led and held them throughout. */
+    RELEASE(3),
+    /** Repeats until the store has the marked logs. */
+    POLL_UPLOADS(4),
+    /** Tells brokers which cut a restore would take. */
+    SAVED(5);
+
+    final byte code;
+
+    CutStep(int code) {
+        this.code = (byte) code;
+    }
+
+    static Optional<CutStep> of(byte code) {
+        return Arrays.stream(values()).filter(step -> step.code == code).findFirst();
+    }
+}
