@@ -254,7 +254,7 @@ groups:
 
       - alert: FlotillaBackupBehind
         # The lag moves to another broker with the leadership.
-        expr: max by (job) (flotilla_backup_lag_seconds) > 900
+        expr: max by (job) (flotilla_backup_lag_seconds) > 900 or max by (job) (flotilla_backup_cut_age_seconds) > 900
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -62,8 +62,8 @@ class DeposedLeaderTest {
 
     private void assertNoOldAnswer(List<Subject> subjects) {
         cluster.moveLeaders();
-        subjects.forEach(
-                subject -> subject.probes().forEach(probe -> partitionsByProbe.put(probe, subject.partition())));
+        subjects.forEach(subject ->
+                subject.probes().forEach(probe -> partitionsByProbe.put(probe, subject.partitionFor(probe.api()))));
         assertRealLeadersAnswer(Probe::before);
 
         List<String> led = cluster.ledBy(OLD_LEADER);

@@ -82,6 +82,7 @@ import static io.flotilla.wire.frame.ApiKey.SHARE_GROUP_HEARTBEAT;
 import static io.flotilla.wire.frame.ApiKey.STREAMS_GROUP_HEARTBEAT;
 import static io.flotilla.wire.frame.ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE;
 import static io.flotilla.wire.frame.ApiKey.SYNC_GROUP;
+import static io.flotilla.wire.frame.ApiKey.TAKE_CUT;
 import static io.flotilla.wire.frame.ApiKey.TRANSFER_LEADER;
 import static io.flotilla.wire.frame.ApiKey.TXN_OFFSET_COMMIT;
 import static io.flotilla.wire.frame.ApiKey.UNREGISTER_BROKER;
@@ -155,6 +156,9 @@ enum Exemption {
             RESCUE_TOPIC,
             RESTORE_CLUSTER,
             FINISH_RESTORE),
+
+    /** Each step that reads state first confirms the leadership, and a cut is void unless exactly one broker answers for each partition. */
+    STEP_OF_A_CUT(TAKE_CUT),
 
     /** It reports what this broker has or sees, which operators need most while it is cut off. */
     LOCAL_STATE(

@@ -6,6 +6,7 @@ import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
 import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.PlainRequests;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeQueueResponse;
@@ -35,6 +36,13 @@ final class ShareStates implements Subject {
     @Override
     public String partition() {
         return "__share_group_state-0";
+    }
+
+    @Override
+    public String partitionFor(ApiKey api) {
+        return api == ApiKey.DELETE_SHARE_GROUP_OFFSETS || api == ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS
+                ? Groups.PARTITION
+                : partition();
     }
 
     @Override
