@@ -48,9 +48,7 @@ public final class BackupStatusComponent implements Component {
                 .gauge("flotilla_backup_lag_seconds", "Age of the oldest change that this broker has yet to save")
                 .follow(this::lagSeconds);
         parts.metrics()
-                .gauge(
-                        "flotilla_backup_cut_age_seconds",
-                        "Age of the newest transactions that a restore would bring back")
+                .gauge("flotilla_backup_cut_age_seconds", "Age of the saved cut")
                 .follow(() -> state == null ? 0 : state.cutAgeMs() / 1_000);
         parts.metrics()
                 .gauge("flotilla_backup_excluded_topics", "Topics whose records are not saved, on the metadata leader")
