@@ -7,6 +7,8 @@ api 32140 DescribeSavedTopic versions 0 flexible 0+ forCommands onController
 request
   clusterId          string
   topicId            uuid
+  checkCut           bool  tag 0   # find out whether a restore could split transactions, which reads the last records
+  superseded         bool  tag 1   # that restore prefers superseded histories, which have no cut
 response
   errorCode          int16
   errorMessage       string? = null
@@ -18,6 +20,8 @@ response
   originTopicId      uuid
   added              int64         # since that restore
   addedAtOrigin      int64         # likewise; this topic lacks them
+  hasCut             bool  tag 0   # with checkCut: its backup has one
+  cutProblem         string tag 1  # likewise: why a restore could split transactions or give up much, in words for the operator
   progress           string tag 30 # as in RestoreTopic
 
 # Finds what would be unsafe about restoring these topics together. Changes nothing.

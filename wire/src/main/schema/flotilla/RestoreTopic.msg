@@ -12,6 +12,7 @@ request
   newestOffsets      bool  tag 2   # do not rewind groups to the saved records
   keepExpired        bool  tag 3   # set retention.ms=-1
   supersededMs       int64 tag 4   # prefer the records, settings and offsets that were superseded at about this time
+  newestRecords      bool  tag 5   # ignore the cut, which can split transactions
 response
   errorCode          int16
   errorMessage       string? = null
@@ -34,5 +35,8 @@ response
     repeated         int64 tag 1   # how many offsets the group processes again
     skipped          int64 tag 2   # how many more it should, which were deleted
   offsetProblems     []string tag 10  # saved offsets that cannot be read
+  cutMs              int64 tag 11  # when the source took the cut that applies to the topic; 0 if none does
+  givenUp            int64 tag 12  # how many saved offsets lie beyond the cut, and do not return
+  givenUpUntilMs     int64 tag 13  # when the last of them was saved
   omitsGroups        bool  tag 21  # it leaves out the offsets of groups that the sender may not read
   progress           string tag 30 # with REQUEST_TIMED_OUT: the work continues, and the same request gets its result

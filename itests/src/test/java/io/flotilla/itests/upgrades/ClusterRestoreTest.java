@@ -269,7 +269,8 @@ final class ClusterRestoreTest {
         String definitions = cli.out("export");
         loseDisk();
 
-        cli.out("cluster restore --yes");
+        assertThat(cli.failure("cluster restore --yes")).contains("topic ledger has transactions", "--newest-records");
+        cli.out("cluster restore --yes --newest-records");
         assertThat(cli.out("export")).contains("scratch", "ann").isEqualTo(definitions);
         assertThat(Clients.values(clients.consumeAll("jobs"))).containsExactly("a", "b", "c");
         assertThat(Clients.values(Mirrored.read(clients, "ledger", "read_committed")))

@@ -124,7 +124,7 @@ class TeamBackupsTest {
             assertThat(rescue(source, clusterId, source)).isEqualTo(TOPIC_AUTHORIZATION_FAILED.code());
             assertThat(rescue("sales.kept", clusterId, source)).isEqualTo(INVALID_REQUEST.code());
         }
-        var summary = alice.call(new DescribeSavedTopicRequest(clusterId, IDS.get("billing.gone")));
+        var summary = alice.call(new DescribeSavedTopicRequest(clusterId, IDS.get("billing.gone"), false, false));
         assertThat(summary.errorCode()).isEqualTo(TOPIC_AUTHORIZATION_FAILED.code());
         assertThat(summary.errorMessage()).doesNotContain("billing");
         assertThat(alice.call(new VerifyBackupRequest(IDS.get("billing.orders"), 0, 0, false))
@@ -142,7 +142,7 @@ class TeamBackupsTest {
                     assertThat(List.of(
                                     restore("sales.kept", from, topic),
                                     rescue("sales.kept", from, topic),
-                                    alice.call(new DescribeSavedTopicRequest(from, IDS.get(topic)))
+                                    alice.call(new DescribeSavedTopicRequest(from, IDS.get(topic), false, false))
                                             .errorCode(),
                                     alice.call(new CheckRestoreRequest(from, new UUID(3, 4), false, topics))
                                             .errorCode()))

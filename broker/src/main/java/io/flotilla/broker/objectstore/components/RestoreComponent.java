@@ -145,7 +145,8 @@ public final class RestoreComponent implements Component {
         return jobs.answer(
                 context.principal(),
                 request,
-                job -> SavedTopicSummary.read(job, rights, request.clusterId(), request.topicId(), nowMs),
+                job -> SavedTopicSummary.read(
+                        job, rights, offsets, parts.metadata().image(), request, nowMs),
                 (code, message, progress) -> DescribeSavedTopicResponse.builder()
                         .errorCode(code)
                         .errorMessage(message)

@@ -48,6 +48,9 @@ public final class Download implements Closeable {
     /** What the scan has returned, while the search for its merged object can still fail. */
     private @Nullable Piece pending;
 
+    /** The log has the offsets below this one. */
+    private long nextOffset;
+
     private long bytes;
     private long pauseMs;
 
@@ -68,6 +71,7 @@ public final class Download implements Closeable {
         this.scan = scan;
         this.merged = merged;
         this.history = new RestoredHistory(log, base.copy().joined());
+        this.nextOffset = base.copy().generation().baseOffset();
     }
 
     /**
@@ -78,15 +82,24 @@ public final class Download implements Closeable {
      */
     public Progress step(int window) throws IOException {
         Piece piece = next(window);
-        if (piece == null) {
+        boolean endsAtCut = base.copy().endsAtCut();
+        if (piece == null || (endsAtCut && nextOffset >= base.endOffset())) {
             return finish();
-        } else if (piece instanceof Piece.Batches batches) {
+        } else if (endsAtCut) {
+            if (piece.endOffset() <= nextOffset) {
+                return Progress.RUNNING;
+            }
+            // The history would take an overlap for a gap, and commit the transactions that are open there.
+            piece = piece.between(nextOffset, base.endOffset());
+        }
+        if (piece instanceof Piece.Batches batches) {
             bytes += batches.bytes().remaining();
             pauseMs = directory.background().record(batches.bytes().remaining());
         } else if (piece instanceof Piece.Lost lost && lost.cause() == Piece.Cause.CORRUPT) {
             addGap(lost);
         }
         history.add(piece);
+        nextOffset = piece.endOffset();
         return Progress.RUNNING;
     }
 

@@ -1,6 +1,9 @@
 package io.flotilla.broker.objectstore.generation;
 
 import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
@@ -36,6 +39,34 @@ public record RestorePoint(SavedPartition tiered, SavedGeneration copy, int miss
 
     public List<RemoteObject> objects() {
         return isCopy() ? copy.generation().objects() : tiered.manifest().from(tiered.logStartOffset());
+    }
+
+    /** The term of the leader that saved it. */
+    public int term() {
+        return isCopy() ? copy.term() : tiered.manifest().term();
+    }
+
+    /**
+     * Returns the part between two offsets, which must not lie beyond its end unless the part is empty. The last object may reach further:
+     * a download stops within it, and {@link UnfinishedTransactions#abort} shortens a tiered one.
+     *
+     * @param stableOffset each transaction that begins below it has its marker below {@code toOffset}
+     */
+    public RestorePoint between(long fromOffset, long stableOffset, long toOffset) {
+        List<RemoteObject> part = objects().stream()
+                .filter(object ->
+                        fromOffset < toOffset && object.endOffset() > fromOffset && object.baseOffset() < toOffset)
+                .toList();
+        if (isCopy()) {
+            Generation shorter =
+                    new Generation(fromOffset, toOffset, copy.generation().lastEpoch(), part, 0, 0);
+            return new RestorePoint(tiered, copy.atCut(shorter), problems);
+        }
+        List<EpochStart> epochs = tiered.manifest().epochs().stream()
+                .filter(start -> start.offset() < toOffset)
+                .toList();
+        Manifest shorter = new Manifest(toOffset, term(), part, epochs, toOffset, toOffset);
+        return new RestorePoint(new SavedPartition(fromOffset, shorter, stableOffset), copy, problems);
     }
 
     /** How many of its offsets some of its objects hold. */

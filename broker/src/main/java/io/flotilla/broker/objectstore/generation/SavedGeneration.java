@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param tieredNonces those objects of a joined generation that lie among the tiered ones
  * @param abortsUnfinished whether a download aborts the {@link UnfinishedTransactions}. A base says so itself, because replicas of every
  *     release must build the same log from it
+ * @param endsAtCut whether a restore has ended it at a cut. Its objects may then overlap, and the last may reach beyond its end
  */
 public record SavedGeneration(
         int term,
@@ -24,23 +25,29 @@ public record SavedGeneration(
         Generation generation,
         boolean joined,
         Set<Long> tieredNonces,
-        boolean abortsUnfinished) {
+        boolean abortsUnfinished,
+        boolean endsAtCut) {
     public static final long NEVER = -1;
     public static final SavedGeneration NONE = new SavedGeneration(0, NEVER, Generation.EMPTY);
 
-    /** No count of nonces has this value. */
+    // No count of nonces has these values.
     private static final int ABORTS_UNFINISHED = -1;
+    private static final int ENDS_AT_CUT = -2;
 
     public SavedGeneration(int term, long savedMs, Generation generation) {
         this(term, savedMs, generation, false, Set.of());
     }
 
     public SavedGeneration(int term, long savedMs, Generation generation, boolean joined, Set<Long> tieredNonces) {
-        this(term, savedMs, generation, joined, tieredNonces, false);
+        this(term, savedMs, generation, joined, tieredNonces, false, false);
     }
 
     SavedGeneration abortingUnfinished() {
-        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces, true);
+        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces, true, endsAtCut);
+    }
+
+    SavedGeneration atCut(Generation part) {
+        return new SavedGeneration(term, savedMs, part, joined, tieredNonces, abortsUnfinished, true);
     }
 
     public boolean exists() {
@@ -56,7 +63,7 @@ public record SavedGeneration(
     }
 
     SavedGeneration with(Generation changed) {
-        return new SavedGeneration(term, savedMs, changed, joined, tieredNonces, abortsUnfinished);
+        return new SavedGeneration(term, savedMs, changed, joined, tieredNonces, abortsUnfinished, endsAtCut);
     }
 
     /** Returns the same save with another list of objects. */
@@ -74,6 +81,9 @@ public record SavedGeneration(
         if (abortsUnfinished) {
             out.writeInt(ABORTS_UNFINISHED);
         }
+        if (endsAtCut) {
+            out.writeInt(ENDS_AT_CUT);
+        }
         if (joined) {
             out.writeInt(tieredNonces.size());
             tieredNonces.forEach(out::writeLong);
@@ -84,13 +94,19 @@ public record SavedGeneration(
         int term = in.readInt();
         long savedMs = in.readLong();
         Generation generation = Generation.read(in);
-        boolean aborts = in.isReadable() && in.getInt(in.readerIndex()) == ABORTS_UNFINISHED;
-        in.skipBytes(aborts ? Integer.BYTES : 0);
+        boolean aborts = readFlag(in, ABORTS_UNFINISHED);
+        boolean endsAtCut = readFlag(in, ENDS_AT_CUT);
         boolean joined = in.isReadable();
         Set<Long> tieredNonces = new HashSet<>();
         for (int left = joined ? in.readInt() : 0; left > 0; left--) {
             tieredNonces.add(in.readLong());
         }
-        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces, aborts);
+        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces, aborts, endsAtCut);
+    }
+
+    private static boolean readFlag(ByteBuf in, int flag) {
+        boolean isSet = in.isReadable() && in.getInt(in.readerIndex()) == flag;
+        in.skipBytes(isSet ? Integer.BYTES : 0);
+        return isSet;
     }
 }

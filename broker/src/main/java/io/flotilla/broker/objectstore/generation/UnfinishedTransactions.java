@@ -8,6 +8,7 @@ import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.AbortingCopy;
 import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.log.remote.format.EmptyObject;
 import io.flotilla.log.remote.format.ObjectScan;
 import io.flotilla.log.remote.format.Piece;
 import io.flotilla.wire.record.BatchCursor;
@@ -50,7 +51,7 @@ public final class UnfinishedTransactions {
 
     /**
      * Returns the base in which they are aborted. The replicas that download a copy add the markers themselves. Tiered objects carry their
-     * aborts and never change, so the new partition gets its own copies of those that hold such batches.
+     * aborts and never change, so the new partition gets its own copies of those that hold such batches, or reach beyond its end.
      */
     public RestorePoint abort(Origin target) throws IOException {
         if (base.isCopy()) {
@@ -60,25 +61,37 @@ public final class UnfinishedTransactions {
         long first =
                 find().stream().mapToLong(AbortedTransaction::firstOffset).min().orElse(Long.MAX_VALUE);
         List<RemoteObject> objects = new ArrayList<>();
+        List<String> problems = new ArrayList<>(base.problems());
         for (RemoteObject object : base.tiered().manifest().objects()) {
-            objects.add(object.endOffset() > first ? abortIn(object, target) : object);
+            objects.add(
+                    object.endOffset() > Math.min(first, base.endOffset())
+                            ? abortIn(object, target, problems)
+                            : object);
         }
-        return new RestorePoint(
-                base.tiered().withObjects(objects), base.copy(), base.missingObjects(), base.problems());
+        return new RestorePoint(base.tiered().withObjects(objects), base.copy(), base.missingObjects(), problems);
     }
 
     /** An object that is missing or has no valid index shows no records anyway. */
-    private RemoteObject abortIn(RemoteObject object, Origin target) throws IOException {
+    private RemoteObject abortIn(RemoteObject object, Origin target, List<String> problems) throws IOException {
+        long end = Math.min(object.endOffset(), base.endOffset());
         try {
-            return AbortingCopy.put(store, object, target, find());
+            return AbortingCopy.put(store, object, end, target, find());
         } catch (CorruptObjectException e) {
-            return object;
+            problems.add(String.valueOf(e.getMessage()));
         } catch (ObjectStoreException e) {
             if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
                 throw e;
             }
-            return object;
         }
+        int epoch = base.tiered().manifest().epochAt(object.baseOffset());
+        return end == object.endOffset()
+                ? object
+                : EmptyObject.put(store, target, object.baseOffset(), end, epoch, object.uploadedMs());
+    }
+
+    /** Returns where the part of the log begins that must have no transactions for the partition to count as free of them. */
+    public long startOfProbe() {
+        return startOfTail(PROBE_BYTES);
     }
 
     private List<AbortedTransaction> find() throws ObjectStoreException {
@@ -90,7 +103,7 @@ public final class UnfinishedTransactions {
     }
 
     private List<AbortedTransaction> search() throws ObjectStoreException {
-        long probe = startOfTail(PROBE_BYTES);
+        long probe = startOfProbe();
         List<AbortedTransaction> near = scan(probe);
         long start = startOfTail(Long.MAX_VALUE);
         return sawTransactions && start < probe ? scan(start) : near;
@@ -120,7 +133,7 @@ public final class UnfinishedTransactions {
         for (Piece piece = scan.next(1); piece != null; piece = scan.next(1)) {
             if (piece instanceof Piece.Batches batches) {
                 BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(batches.bytes()));
-                while (cursor.next() == BatchCursor.Step.BATCH) {
+                while (cursor.next() == BatchCursor.Step.BATCH && cursor.batch().baseOffset() < base.endOffset()) {
                     follow(cursor.batch(), batches, open);
                 }
             }

@@ -1,10 +1,13 @@
 package io.flotilla.broker.objectstore.restore;
 
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
@@ -13,9 +16,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** Sums up a saved topic from its partitions' lists of objects. It reads no records. */
+/** Sums up a saved topic from its partitions' lists of objects. Only a {@link CutCheck} reads records. */
 public final class SavedTopicSummary {
-    private record Part(long newestMs, long saved, long expired, long overdue, Optional<Fork> fork) {}
+    private record Part(
+            long newestMs, long saved, long expired, long overdue, Optional<Fork> fork, Optional<String> cutProblem) {}
 
     /** Where a restored partition came from, and how many offsets each side has saved since. */
     private record Fork(Origin origin, long added, long addedAtOrigin) {}
@@ -24,7 +28,14 @@ public final class SavedTopicSummary {
 
     /** Fails with {@link io.flotilla.broker.request.ApiException}. A topic that the store lacks has no records. */
     public static CompletableFuture<DescribeSavedTopicResponse> read(
-            StoreJob store, RestoreRights rights, String clusterId, UUID topicId, long nowMs) {
+            StoreJob store,
+            RestoreRights rights,
+            RecentOffsets recent,
+            MetadataImage image,
+            DescribeSavedTopicRequest request,
+            long nowMs) {
+        String clusterId = request.clusterId();
+        UUID topicId = request.topicId();
         return store.run(objects -> new Backups(objects)
                         .topic(clusterId, topicId)
                         .orElse(SavedTopic.builder().build()))
@@ -34,11 +45,30 @@ public final class SavedTopicSummary {
                     }
                     return topic;
                 })
-                .thenCompose(topic -> store.forEachPartition(
-                        topic.partitions(),
-                        number -> objects ->
-                                part(new RestorePoints(objects), new Origin(clusterId, topicId, number), topic, nowMs)))
-                .thenApply(SavedTopicSummary::sum);
+                .thenCompose(topic -> checkOf(topic, store, recent, image, request)
+                        .thenCompose(check -> store.forEachPartition(
+                                        topic.partitions(),
+                                        number -> objects -> part(
+                                                objects, new Origin(clusterId, topicId, number), topic, check, nowMs))
+                                .thenApply(parts -> sum(parts)
+                                        .hasCut(check.filter(CutCheck::hasCut).isPresent())
+                                        .build())));
+    }
+
+    /** A topic that this cluster deleted needs no cut: the other parts of its transactions are still here. */
+    private static CompletableFuture<Optional<CutCheck>> checkOf(
+            SavedTopic topic,
+            StoreJob store,
+            RecentOffsets recent,
+            MetadataImage image,
+            DescribeSavedTopicRequest request) {
+        if (!request.checkCut() || image.isKept(request.topicId())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        CompletableFuture<TopicCut> cut = request.superseded()
+                ? CompletableFuture.completedFuture(TopicCut.NONE)
+                : TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), topic);
+        return cut.thenApply(found -> Optional.of(new CutCheck(topic, found)));
     }
 
     private static long keptFromMs(SavedTopic topic, long nowMs) {
@@ -47,7 +77,10 @@ public final class SavedTopicSummary {
                 : nowMs - topic.retentionMs();
     }
 
-    private static Part part(RestorePoints points, Origin partition, SavedTopic topic, long nowMs) throws IOException {
+    private static Part part(
+            ObjectStore store, Origin partition, SavedTopic topic, Optional<CutCheck> check, long nowMs)
+            throws IOException {
+        RestorePoints points = new RestorePoints(store);
         RestorePoint saved = points.saved(partition);
         List<RemoteObject> expired = saved.objects().stream()
                 .takeWhile(object -> object.newestMs() < keptFromMs(topic, nowMs))
@@ -66,7 +99,8 @@ public final class SavedTopicSummary {
                 saved.endOffset() - saved.startOffset(),
                 saved.offsetsIn(expired),
                 saved.offsetsIn(overdue),
-                saved.problems().isEmpty() ? fork(points, partition, saved.endOffset()) : Optional.empty());
+                saved.problems().isEmpty() ? fork(points, partition, saved.endOffset()) : Optional.empty(),
+                check.isPresent() ? check.get().problem(store, partition, saved) : Optional.empty());
     }
 
     private static Optional<Fork> fork(RestorePoints points, Origin partition, long endOffset) throws IOException {
@@ -81,7 +115,7 @@ public final class SavedTopicSummary {
                 Math.max(0, points.saved(origin).endOffset() - base.endOffset())));
     }
 
-    private static DescribeSavedTopicResponse sum(List<Part> parts) {
+    private static DescribeSavedTopicResponse.Builder sum(List<Part> parts) {
         List<Fork> forks = parts.stream().flatMap(part -> part.fork().stream()).toList();
         DescribeSavedTopicResponse.Builder sum = DescribeSavedTopicResponse.builder()
                 .newestRecordMs(parts.stream().mapToLong(Part::newestMs).max().orElse(-1))
@@ -92,6 +126,7 @@ public final class SavedTopicSummary {
                 .addedAtOrigin(forks.stream().mapToLong(Fork::addedAtOrigin).sum());
         forks.stream().map(Fork::origin).findFirst().ifPresent(origin -> sum.originClusterId(origin.clusterId())
                 .originTopicId(origin.topicId()));
-        return sum.build();
+        parts.stream().flatMap(part -> part.cutProblem().stream()).findFirst().ifPresent(sum::cutProblem);
+        return sum;
     }
 }

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
@@ -15,6 +16,7 @@ import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.UnfinishedTransactions;
 import io.flotilla.broker.objectstore.undo.Loans;
+import io.flotilla.broker.objectstore.undo.PartitionRescue;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.log.remote.ObjectStore;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -45,6 +48,9 @@ import java.util.concurrent.CompletableFuture;
  * restore that is interrupted has created nothing.
  */
 public final class TopicRestore {
+    /** A partition as it returns, and what its cut gives up. */
+    private record Part(Partition summary, PartitionCut.Loss loss) {}
+
     private final StoreJob store;
     private final MetadataLeader controller;
     private final MetadataImage image;
@@ -91,15 +97,32 @@ public final class TopicRestore {
         return recent.read(store, request.clusterId(), request.supersededMs())
                 .thenCompose(offsets -> earlier != null
                                 && earlier.sourceTopicId().equals(request.topicId())
-                        ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))
-                        : store.run(this::readTopic)
-                                .thenCompose(saved -> restore(newId, creation(saved, layers), mayPassAborts(offsets)))
-                                .thenApply(partitions -> respond(false, partitions, offsets)));
+                        ? store.run(this::findTopic)
+                                .thenCompose(saved -> readCut(saved, recent))
+                                .thenCompose(
+                                        cut -> describe(earlier).thenApply(parts -> respond(true, parts, offsets, cut)))
+                        : store.run(this::readTopic).thenCompose(saved -> readCut(Optional.of(saved), recent)
+                                .thenCompose(cut -> restore(newId, creation(saved, layers), cut, mayPassAborts(offsets))
+                                        .thenApply(parts -> respond(false, parts, offsets, cut)))));
+    }
+
+    /** The other halves of a deleted topic's transactions are still here, and schemas must not fall behind any record. */
+    private CompletableFuture<TopicCut> readCut(Optional<SavedTopic> saved, RecentOffsets recent) {
+        return saved.isEmpty()
+                        || request.newestRecords()
+                        || supersededMs() != Superseded.NONE
+                        || image.isKept(request.topicId())
+                        || request.name().equals(TopicNames.SCHEMAS)
+                ? CompletableFuture.completedFuture(TopicCut.NONE)
+                : TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), saved.get());
+    }
+
+    private Optional<SavedTopic> findTopic(ObjectStore objects) throws IOException {
+        return new Backups(objects, request.supersededMs()).topic(request.clusterId(), request.topicId());
     }
 
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
-        return new Backups(objects, request.supersededMs())
-                .topic(request.clusterId(), request.topicId())
+        return findTopic(objects)
                 .filter(saved -> !saved.stopped()
                         && saved.name().equals(request.name())
                         && isOffered(image, request.clusterId(), request.topicId()))
@@ -164,13 +187,14 @@ public final class TopicRestore {
                 .anyMatch(saved -> !saved.awaitsMarkers() && !saved.offsets().isEmpty());
     }
 
-    private CompletableFuture<List<Partition>> restore(
-            UUID newId, CreateTopicsRequest.Topic topic, boolean mayPassAborts) {
+    private CompletableFuture<List<Part>> restore(
+            UUID newId, CreateTopicsRequest.Topic topic, TopicCut cut, boolean mayPassAborts) {
         ClusterRestoreRecord restore =
                 new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions(), List.of());
         return create(controller, rights, topic, restore, true)
                 .thenCompose(valid -> store.forEachPartition(
-                        restore.partitions(), partition -> objects -> adopt(objects, newId, partition, mayPassAborts)))
+                        restore.partitions(),
+                        partition -> objects -> adopt(objects, newId, partition, cut, mayPassAborts)))
                 .thenCompose(
                         partitions -> create(controller, rights, topic, withEnds(restore, partitions), request.dryRun())
                                 .thenApply(created -> partitions));
@@ -194,10 +218,10 @@ public final class TopicRestore {
     }
 
     /** An Iceberg table continues from the ends, which is right only for the history that the source had last. */
-    private ClusterRestoreRecord withEnds(ClusterRestoreRecord restore, List<Partition> partitions) {
+    private ClusterRestoreRecord withEnds(ClusterRestoreRecord restore, List<Part> partitions) {
         List<Long> ends = supersededMs() != Superseded.NONE
                 ? List.of()
-                : partitions.stream().map(Partition::endOffset).toList();
+                : partitions.stream().map(part -> part.summary().endOffset()).toList();
         return new ClusterRestoreRecord(restore.topicId(), restore.sourceTopicId(), restore.partitions(), ends);
     }
 
@@ -205,10 +229,12 @@ public final class TopicRestore {
         return Superseded.requested(request.supersededMs(), request.beforeRecovery());
     }
 
-    private Partition adopt(ObjectStore objects, UUID newId, int partition, boolean mayPassAborts) throws IOException {
-        RestorePoints points = new RestorePoints(objects);
+    private Part adopt(ObjectStore objects, UUID newId, int partition, TopicCut cut, boolean mayPassAborts)
+            throws IOException {
         Origin source = new Origin(request.clusterId(), request.topicId(), partition);
-        RestorePoint base = points.find(source, supersededMs());
+        PartitionCut.Result found =
+                new PartitionCut(objects, source, new RestorePoints(objects).find(source, supersededMs())).apply(cut);
+        RestorePoint base = found.base();
         if (base.isCopy() && !image.features().allows(FormatGate.UNTIERED_BACKUPS)) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
@@ -219,30 +245,31 @@ public final class TopicRestore {
         UnfinishedTransactions unfinished = new UnfinishedTransactions(objects, base);
         if (!request.dryRun()) {
             Origin target = new Origin(image.clusterId(), newId, partition);
-            points.saveBase(target, aborts ? unfinished.abort(target) : base);
+            new PartitionRescue(objects).saveBase(target, aborts ? unfinished.abort(target) : base);
             if (image.isKept(request.topicId()) && image.features().allows(FormatGate.UNDO_LISTS)) {
                 // Until the heir exists, the waiting time protects the objects, so the loan needs no time of its own.
                 new Loans(objects, image, 0).inherit(source, target, base);
             }
         }
-        return summary(base, aborts && mayPassAborts && unfinished.exist());
+        // The last object may also have records beyond the cut.
+        long newestMs = found.loss().offsets() > 0 ? Math.min(base.maxTimestamp(), cut.takenMs()) : base.maxTimestamp();
+        return new Part(summary(base, newestMs, aborts && mayPassAborts && unfinished.exist()), found.loss());
     }
 
     /** The partitions as an earlier request restored them. */
-    private CompletableFuture<List<Partition>> describe(ClusterRestoreRecord earlier) {
-        return store.forEachPartition(
-                earlier.partitions(),
-                partition -> objects -> summary(
-                        new RestorePoints(objects)
-                                .restored(new Origin(image.clusterId(), earlier.topicId(), partition)),
-                        false));
+    private CompletableFuture<List<Part>> describe(ClusterRestoreRecord earlier) {
+        return store.forEachPartition(earlier.partitions(), partition -> objects -> {
+            RestorePoint base =
+                    new RestorePoints(objects).restored(new Origin(image.clusterId(), earlier.topicId(), partition));
+            return new Part(summary(base, base.maxTimestamp(), false), PartitionCut.Loss.NONE);
+        });
     }
 
-    private static Partition summary(RestorePoint base, boolean abortsPassedOutput) {
+    private static Partition summary(RestorePoint base, long newestMs, boolean abortsPassedOutput) {
         return new Partition(
                 base.startOffset(),
                 base.endOffset(),
-                base.maxTimestamp(),
+                newestMs,
                 base.bytes(),
                 base.missingObjects(),
                 base.problems(),
@@ -272,15 +299,18 @@ public final class TopicRestore {
     }
 
     private RestoreTopicResponse respond(
-            boolean existed, List<Partition> partitions, List<OffsetFolders.Folder> folders) {
+            boolean existed, List<Part> parts, List<OffsetFolders.Folder> folders, TopicCut cut) {
+        List<Partition> partitions = parts.stream().map(Part::summary).toList();
         List<Offset> offsets = new ArrayList<>();
-        for (OffsetFolders.Folder folder : folders) {
-            for (SavedOffsets.Offset saved : folder.saved().offsets()) {
-                if (saved.topicId().equals(request.topicId())
-                        && saved.partition() < partitions.size()
-                        && (request.withShareGroups() || !folder.shared())) {
-                    offsets.add(resume(saved, partitions.get(saved.partition()), folder.shared()));
-                }
+        for (boolean shared : request.withShareGroups() ? List.of(false, true) : List.of(false)) {
+            List<SavedOffsets.Offset> newest = folders.stream()
+                    .filter(folder -> folder.shared() == shared)
+                    .flatMap(folder -> folder.saved().offsets().stream())
+                    .filter(saved -> saved.topicId().equals(request.topicId()) && saved.partition() < partitions.size())
+                    .toList();
+            for (SavedOffsets.Offset saved :
+                    request.newestOffsets() ? newest : cut.rewind(newest, shared, partitions)) {
+                offsets.add(resume(saved, partitions.get(saved.partition()), shared));
             }
         }
         boolean omitsGroups = offsets.removeIf(offset -> !rights.mayRestoreGroup(offset.group()));
@@ -288,6 +318,12 @@ public final class TopicRestore {
                 .existed(existed)
                 .partitions(partitions)
                 .offsets(offsets)
+                .cutMs(cut.takenMs())
+                .givenUp(parts.stream().mapToLong(part -> part.loss().offsets()).sum())
+                .givenUpUntilMs(parts.stream()
+                        .mapToLong(part -> part.loss().savedMs())
+                        .max()
+                        .orElse(0))
                 .omitsGroups(omitsGroups)
                 .offsetProblems(folders.stream()
                         .map(OffsetFolders.Folder::problem)

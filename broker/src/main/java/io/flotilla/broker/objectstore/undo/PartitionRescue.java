@@ -73,6 +73,34 @@ public final class PartitionRescue {
         return points.adopt(joined(problems));
     }
 
+    /**
+     * Continues deleted ranges with the saved objects, until they reach an offset. It takes no object that ends at or below {@code
+     * fromOffset}, and does not look for missing ones.
+     */
+    public RestorePoint join(List<DeletedRange> ranges, RestorePoint saved, long fromOffset, long toOffset) {
+        Predicate<RemoteObject> wanted = object -> object.endOffset() > fromOffset && object.baseOffset() < toOffset;
+        for (DeletedRange range : ranges) {
+            if (endOffset < toOffset) {
+                add(
+                        range.startOffset(),
+                        range.objects().stream().filter(wanted).toList(),
+                        range.tiered(),
+                        range.epochs());
+            }
+        }
+        if (objects.isEmpty()) {
+            return saved;
+        } else if (endOffset < toOffset) {
+            add(
+                    saved.startOffset(),
+                    saved.objects().stream().filter(wanted).toList(),
+                    !saved.isCopy(),
+                    saved.tiered().manifest().epochs());
+        }
+        term = Math.max(term, saved.term());
+        return joined(saved.problems());
+    }
+
     private boolean isLost(DeletedRange range) throws ObjectStoreException {
         ObjectLookup lookup = new ObjectLookup(store);
         for (String key : range.keys().toList()) {

@@ -158,7 +158,8 @@ final class PartitionCopy {
         return isBorrowed
                         && base.copy().tieredNonces().isEmpty()
                         && points.missing(base).isEmpty()
-                ? base.copy().generation()
+                // Beyond a cut, the last object has the source's records, which are not this log's.
+                ? base.copy().generation().retain(object -> object.endOffset() <= base.endOffset())
                 : Generation.EMPTY;
     }
 

@@ -50,8 +50,8 @@ final class BackupFormatTest {
             new SavedOffsets.Offset("billing", ID, 0, 20, "at 20", 5, "at 15");
     private static final RemoteObject TIERED = new RemoteObject(ORIGIN, 0, 10, 1, 7, 200, 90, 5, 6);
     private static final RemoteObject COPIED = new RemoteObject(ORIGIN, 10, 20, 1, 8, 200, 90, 5, 6);
-    private static final SavedGeneration ABORTING =
-            new SavedGeneration(1, 1_000, Generation.EMPTY.plus(TIERED, 1, 0, 0), true, Set.of(TIERED.nonce()), true);
+    private static final SavedGeneration ABORTING = new SavedGeneration(
+            1, 1_000, Generation.EMPTY.plus(TIERED, 1, 0, 0), true, Set.of(TIERED.nonce()), true, false);
     private static final UndoList DELETIONS = new UndoList(Stream.of(
                     Cause.LOG_START, Cause.COMPACTION, Cause.SWITCHED_OFF)
             .map(cause -> new DeletedRange(1_000, cause, 2, 5, true, List.of(TIERED), List.of(new EpochStart(1, 0))))

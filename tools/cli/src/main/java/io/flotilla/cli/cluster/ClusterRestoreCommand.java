@@ -4,6 +4,7 @@ import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
+import io.flotilla.cli.topic.CutText;
 import io.flotilla.cli.topic.RestoreOptions;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.restore.ClusterRestore;
@@ -77,6 +78,8 @@ final class ClusterRestoreCommand implements Runnable {
                         time(report.stateSavedMs()),
                         "offsetsSaved",
                         time(report.offsetsSavedMs()),
+                        "cut",
+                        CutText.json(report.topics()),
                         "state",
                         counts(report).rows(),
                         "topics",
@@ -96,6 +99,11 @@ final class ClusterRestoreCommand implements Runnable {
         counts(report).print(out, false);
         out.println();
         topics(report).print(out, false);
+        List<String> cut = CutText.lines(report.topics());
+        if (!cut.isEmpty()) {
+            out.println();
+            cut.forEach(out::println);
+        }
         out.printf("%nMissing:%n");
         missing(report).forEach(what -> out.println("  " + what));
         if (!yes) {

@@ -84,11 +84,22 @@ public final class RestoreOptions {
             description = "Give groups their newest saved offsets. They may then skip input whose output was lost.")
     private boolean newestOffsets;
 
+    @Option(
+            names = "--newest-records",
+            description =
+                    "Take all saved records instead of ending at the cut. The last transactions may then return in part.")
+    private boolean newestRecords;
+
+    @Option(names = "--at-cut", description = "End at the cut although it is old, or some partitions cannot end there.")
+    private boolean atCut;
+
     private Set<RestoreRisk> accepted() {
         Set<RestoreRisk> risks = EnumSet.allOf(RestoreRisk.class);
         risks.removeIf(risk -> switch (risk) {
             case NO_ACLS -> !withoutAcls;
             case NO_STATE -> !withoutState;
+            case NO_CUT -> !newestRecords;
+            case UNFIT_CUT -> !atCut;
             case EXPIRED -> !dropExpired;
             case REPEATED -> !again;
         });
@@ -109,6 +120,7 @@ public final class RestoreOptions {
         new Usage(spec)
                 .require(replicationFactor == null || replicationFactor > 0, "--replication-factor must be 1 or more");
         new Usage(spec).require(!(keepExpired && dropExpired), "Give either --keep-expired or --drop-expired.");
+        new Usage(spec).require(!(newestRecords && atCut), "Give either --newest-records or --at-cut.");
         new Usage(spec)
                 .require(!beforeRecovery || supersededAt == null, "Give either --before-recovery or --superseded-at.");
         PrintWriter err = spec.commandLine().getErr();
@@ -142,6 +154,7 @@ public final class RestoreOptions {
                             beforeRecovery,
                             supersededAt == null ? 0 : supersededAt.toEpochMilli(),
                             newestOffsets,
+                            newestRecords,
                             keepExpired,
                             accepted()),
                     (fraction, text) -> {

@@ -180,6 +180,7 @@ final class TopicRestoreCommand implements Runnable {
                         ? "with the offsets of " + Amounts.count(result.groups().size(), "group")
                         : "as " + newName + (retention.isEmpty() ? " with unlimited retention" : ""));
         partitions(result).print(out, false);
+        CutText.lines(List.of(result)).forEach(out::println);
     }
 
     private Map<String, @Nullable Object> json(Restore.Result result) {
@@ -189,6 +190,7 @@ final class TopicRestoreCommand implements Runnable {
                 "from", saved.clusterId(),
                 "existed", result.existed(),
                 "groups", result.groups(),
+                "cut", CutText.json(List.of(result)),
                 "partitions", partitions(result).rows());
     }
 

@@ -33,7 +33,8 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
     static BackupSummary read(SavedTopics saved, Source source, List<Topic> topics) {
         List<DescribeSavedTopicResponse> all = saved.hasChecks()
                 ? topics.stream()
-                        .map(topic -> describe(saved.client(), topic, progress -> {}))
+                        .map(topic ->
+                                describe(saved.client(), topic, DescribeSavedTopicRequest.builder(), progress -> {}))
                         .toList()
                 : List.of();
         Set<UUID> own = saved.topics().stream()
@@ -60,8 +61,10 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
     }
 
     /** A corrupt topic has no records here; its restore names the object. */
-    static DescribeSavedTopicResponse describe(KafkaClient client, Topic topic, Consumer<String> show) {
-        DescribeSavedTopicRequest request = new DescribeSavedTopicRequest(topic.clusterId(), topic.topicId());
+    static DescribeSavedTopicResponse describe(
+            KafkaClient client, Topic topic, DescribeSavedTopicRequest.Builder checks, Consumer<String> show) {
+        DescribeSavedTopicRequest request =
+                checks.clusterId(topic.clusterId()).topicId(topic.topicId()).build();
         return LongRequests.call(client, request, DescribeSavedTopicResponse::progress, show, response -> {
             if (response.errorCode() != ErrorCode.INVALID_RECORD.code()) {
                 client.check(

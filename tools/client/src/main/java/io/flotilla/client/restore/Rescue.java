@@ -92,7 +92,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                         .bytes(each.bytes())
                         .build())
                 .toList();
-        return new Restore.Result(source, response.existed(), partitions, List.of());
+        return new Restore.Result(source, response.existed(), partitions, List.of(), null);
     }
 
     private RescueTopicResponse ask(Topic source, boolean dryRun) {

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.RestoreTopicResponse.Offset;
 import io.flotilla.wire.message.RestoreTopicResponse.Partition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -58,6 +59,7 @@ public final class Restore {
      * @param replicationFactor null for that of the saved topics
      * @param supersededMs prefer the history that was superseded at about this time, in milliseconds since the epoch; 0 for none
      * @param newestOffsets do not rewind groups to the saved records
+     * @param newestRecords ignore the cut, which can split transactions
      * @param keepExpired lift the retention of topics with expired records
      */
     public record Options(
@@ -67,6 +69,7 @@ public final class Restore {
             boolean beforeRecovery,
             long supersededMs,
             boolean newestOffsets,
+            boolean newestRecords,
             boolean keepExpired,
             Set<RestoreRisk> accepted) {}
 
@@ -75,8 +78,27 @@ public final class Restore {
      *
      * @param existed whether an earlier run had created it
      * @param groups those with saved offsets in it
+     * @param cut null if none applies to the topic
      */
-    public record Result(Topic topic, boolean existed, List<Partition> partitions, List<String> groups) {}
+    public record Result(
+            Topic topic,
+            boolean existed,
+            List<Partition> partitions,
+            List<String> groups,
+            @Nullable Cut cut) {}
+
+    /**
+     * What ending at a cut costs a topic. Times are in milliseconds since the epoch.
+     *
+     * @param givenUp how many saved offsets do not return
+     * @param givenUpUntilMs when the last of them was saved; 0 if there are none
+     */
+    public record Cut(long takenMs, long givenUp, long givenUpUntilMs) {
+        /** How much older the cut is than the last save that it gives up. */
+        public Duration age() {
+            return Duration.ofMillis(Math.max(0, givenUpUntilMs - takenMs));
+        }
+    }
 
     /** How many items of a kind the backup has, and how many of them the restore adds. */
     public record Count(String kind, int saved, int added) {}
@@ -247,7 +269,8 @@ public final class Restore {
                 // A cluster that deleted the topic still has its groups' output.
                 options.newestOffsets() || topic.own(),
                 keptForever.contains(topic),
-                options.supersededMs());
+                options.supersededMs(),
+                options.newestRecords());
         RestoreTopicResponse restored =
                 LongRequests.call(client, request, RestoreTopicResponse::progress, this::showDetail, response -> {
                     boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();
@@ -313,7 +336,9 @@ public final class Restore {
             OffsetRestore offsets = new OffsetRestore(client, new Topics(client).describe(topic.name()));
             groups.forEach((group, own) -> restoreGroup(offsets, group, own));
         }
-        return new Result(topic, restored.existed(), restored.partitions(), List.copyOf(groups.keySet()));
+        Cut cut =
+                restored.cutMs() == 0 ? null : new Cut(restored.cutMs(), restored.givenUp(), restored.givenUpUntilMs());
+        return new Result(topic, restored.existed(), restored.partitions(), List.copyOf(groups.keySet()), cut);
     }
 
     private void restoreGroup(OffsetRestore offsets, String group, List<Offset> own) {

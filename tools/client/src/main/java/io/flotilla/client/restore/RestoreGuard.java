@@ -6,6 +6,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.CheckRestoreResponse;
+import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.FinishRestoreRequest;
 import io.flotilla.wire.message.FinishRestoreResponse;
@@ -76,13 +77,24 @@ public final class RestoreGuard {
             Topic topic = chosen.get(i);
             if (absent.contains(topic.name())) {
                 restore.showStep((double) i / chosen.size(), "checking topic " + topic.name());
-                inspectRetention(topic);
+                DescribeSavedTopicResponse records = describe(topic);
+                inspectRetention(topic, records);
+                if (!records.cutProblem().isEmpty()) {
+                    add(records.hasCut() ? RestoreRisk.UNFIT_CUT : RestoreRisk.NO_CUT, records.cutProblem());
+                }
             }
         }
     }
 
-    private void inspectRetention(Topic topic) {
-        DescribeSavedTopicResponse records = BackupSummary.describe(client, topic, restore::showDetail);
+    private DescribeSavedTopicResponse describe(Topic topic) {
+        Restore.Options options = restore.options;
+        var request = DescribeSavedTopicRequest.builder()
+                .checkCut(!options.newestRecords())
+                .superseded(options.beforeRecovery() || options.supersededMs() != 0);
+        return BackupSummary.describe(client, topic, request, restore::showDetail);
+    }
+
+    private void inspectRetention(Topic topic, DescribeSavedTopicResponse records) {
         if (records.expired() == 0) {
             return;
         }

@@ -11,6 +11,12 @@ public enum RestoreRisk {
     NO_STATE(
             "applications would resume without their state, and compute wrong results",
             "To go on, add --without-state, and reset them before they start."),
+    NO_CUT(
+            "transactions could return in some partitions and not in others, because the restore has no cut to end at",
+            "To go on, add --newest-records, and check the last transactions before applications start."),
+    UNFIT_CUT(
+            "the cut at which transactions are whole does not fit the backup",
+            "Add --at-cut to end at the cut wherever possible, or --newest-records to take all saved records, which can split any of the last transactions."),
     EXPIRED(
             "retention would delete restored records at once",
             "Add --keep-expired to set retention.ms=-1 on these topics, or --drop-expired to let the records go."),

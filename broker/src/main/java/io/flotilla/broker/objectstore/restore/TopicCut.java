@@ -1,0 +1,93 @@
+package io.flotilla.broker.objectstore.restore;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import io.flotilla.wire.message.SavedCut;
+import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.wire.message.SavedTopic;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a backup's cut says of one topic. Immutable.
+ *
+ * @param cut null if the restore has none
+ * @param covers whether the topic ends at it
+ * @param partitions by number; the topic's other partitions are newer than the cut
+ */
+record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<SavedCut.Partition> partitions) {
+    static final TopicCut NONE = new TopicCut(null, new UUID(0, 0), false, List.of());
+
+    private record Reader(String group, int partition) {}
+
+    /** Call it on the loop of the {@link StoreJobs}. */
+    static CompletableFuture<TopicCut> read(
+            StoreJob job, RecentOffsets recent, MetadataImage image, String clusterId, UUID topicId, SavedTopic topic) {
+        return image.features().allows(FormatGate.TRANSACTION_CUTS)
+                ? recent.cut(job, clusterId, topic.backupId())
+                        .thenApply(found ->
+                                found.map(cut -> of(cut, topicId, topic)).orElse(NONE))
+                : CompletableFuture.completedFuture(NONE);
+    }
+
+    /** A topic that the cut does not list is newer, unless it was deleted before. */
+    static TopicCut of(SavedCut cut, UUID topicId, SavedTopic topic) {
+        Optional<SavedCut.Topic> listed = cut.topics().stream()
+                .filter(each -> each.topicId().equals(topicId))
+                .findFirst();
+        return new TopicCut(
+                cut,
+                topicId,
+                listed.map(SavedCut.Topic::covered).orElse(topic.deletedMs() == 0),
+                listed.map(SavedCut.Topic::partitions).orElse(List.of()));
+    }
+
+    /** In milliseconds since the epoch; 0 unless the cut covers the topic. */
+    long takenMs() {
+        return cut == null || !covers ? 0 : cut.takenMs();
+    }
+
+    /**
+     * Gives the topic's newest saved offsets the rewinds that lead back to the cut. A group that had no offset then goes to the log's start,
+     * and one that has none now returns.
+     */
+    List<SavedOffsets.Offset> rewind(
+            List<SavedOffsets.Offset> newest, boolean shared, List<RestoreTopicResponse.Partition> restored) {
+        if (cut == null || !covers) {
+            return newest;
+        }
+        Map<Reader, Long> reached = new HashMap<>();
+        Map<Reader, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
+        for (SavedOffsets.Offset saved : newest) {
+            Reader reader = new Reader(saved.group(), saved.partition());
+            reached.put(reader, saved.offset());
+            offsets.put(
+                    reader,
+                    rewound(
+                            reader,
+                            saved.offset(),
+                            restored.get(saved.partition()).startOffset(),
+                            ""));
+        }
+        for (SavedCut.Offset then : cut.offsets()) {
+            if (then.topicId().equals(topicId) && then.shared() == shared && then.partition() < restored.size()) {
+                Reader reader = new Reader(then.group(), then.partition());
+                offsets.put(reader, rewound(reader, reached.getOrDefault(reader, 0L), then.offset(), then.metadata()));
+            }
+        }
+        return List.copyOf(offsets.values());
+    }
+
+    private SavedOffsets.Offset rewound(Reader reader, long newest, long offset, String metadata) {
+        long rewind = Math.max(0, newest - offset);
+        return new SavedOffsets.Offset(
+                reader.group(), topicId, reader.partition(), offset + rewind, metadata, rewind, metadata);
+    }
+}

@@ -1,0 +1,373 @@
+package io.flotilla.sim.objectstore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.CutFolder;
+import io.flotilla.broker.objectstore.backup.FolderWriter;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.workloads.KeyedRecords;
+import io.flotilla.sim.workloads.PlainRequests;
+import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.sim.world.Variant;
+import io.flotilla.wire.message.CheckRestoreRequest;
+import io.flotilla.wire.message.CheckRestoreResponse;
+import io.flotilla.wire.message.DeleteRecordsRequest;
+import io.flotilla.wire.message.DeleteRecordsResponse;
+import io.flotilla.wire.message.DescribeSavedTopicRequest;
+import io.flotilla.wire.message.DescribeSavedTopicResponse;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.RestoreTopicRequest;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import io.flotilla.wire.message.SavedCut;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.TransactionMarker;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Restores one partition at cuts that the tests choose. Each transaction has three records and a marker. */
+class RestoreAtCutTest {
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private static final String TOPIC = KeyedRecords.TRANSACTIONAL_TOPIC;
+
+    private TierCluster source;
+    private BackupCluster keyed;
+    private Origin origin;
+    private UUID backupId;
+    private SavedCut.Builder cut;
+    private CalmCluster cluster;
+    private SimObjectStore store;
+
+    private void startSource(boolean tiered) {
+        keyed = new BackupCluster(Variant.RIGHT);
+        source = keyed.tier;
+        origin = keyed.origin;
+        source.set(Map.of("cleanup.policy", "delete", "segment.ms", "600000"));
+        source.set(Map.of("remote.storage.enable", String.valueOf(tiered)));
+        source.allowDeletion();
+        backupId = source.cluster.brokers.broker(1).broker().image().backupId();
+    }
+
+    private void commit() {
+        source.cluster.write(source.partition);
+        endWithCommit();
+    }
+
+    private void endWithCommit() {
+        source.cluster.commit();
+        source.await(() -> source.log().lastStableOffset() == source.log().logEndOffset());
+    }
+
+    private void takeCut(boolean transactional) {
+        PartitionLog log = source.log();
+        takeCut(new SavedCut.Partition(
+                log.logStartOffset(), log.lastStableOffset(), log.logEndOffset(), log.lastTerm(), transactional));
+    }
+
+    private void takeCut(SavedCut.Partition... partitions) {
+        cut = SavedCut.builder()
+                .takenMs(source.cluster.brokers.broker(1).process().millis())
+                .freshUntilMs(Long.MAX_VALUE)
+                .keptUntilMs(Long.MAX_VALUE)
+                .topics(List.of(new SavedCut.Topic(origin.topicId(), true, List.of(partitions))));
+    }
+
+    private RestorePoint saved() {
+        return source.store.inspect(objects -> new RestorePoints(objects).saved(origin));
+    }
+
+    private void awaitBackup() {
+        source.await(() -> saved().endOffset() == source.log().logEndOffset()
+                && saved().startOffset() == source.log().logStartOffset()
+                && source.store
+                        .inspect(objects -> new Backups(objects).topic(origin.clusterId(), origin.topicId()))
+                        .isPresent());
+    }
+
+    /** Trims uploaded records. A tiered partition then saves its list at once. */
+    private void trim(long offset) {
+        source.await(() -> Math.max(saved().endOffset(), source.log().manifest().endOffset())
+                == source.log().logEndOffset());
+        var request = DeleteRecordsRequest.builder()
+                .topics(List.of(
+                        new DeleteRecordsRequest.Topic(TOPIC, List.of(new DeleteRecordsRequest.Partition(0, offset)))))
+                .timeoutMs(3_000)
+                .build();
+        source.cluster.call(source.leader(), request, DeleteRecordsResponse.class);
+        awaitBackup();
+    }
+
+    /** Starts another cluster with a copy of the bucket, in which the test's cut replaces the source's own. */
+    private void loseSource() {
+        awaitBackup();
+        cluster = new CalmCluster(TierWorkload.PROPERTIES);
+        store = cluster.addObjectStore();
+        source.store.objects().forEach((key, bytes) -> store.objects().put(key, bytes.clone()));
+        saveCut();
+        cluster.start(3);
+        cluster.run(1_000);
+    }
+
+    private void saveCut() {
+        String folder = CutFolder.prefix(origin.clusterId(), backupId);
+        store.objects().keySet().removeIf(key -> key.startsWith(folder));
+        if (cut != null) {
+            store.inspect(objects -> {
+                CutFolder.save(objects, new FolderWriter(0), folder, new Revision(1, 1), cut.build());
+                return folder;
+            });
+        }
+    }
+
+    private DescribeSavedTopicResponse check() {
+        var request = DescribeSavedTopicRequest.builder()
+                .clusterId(origin.clusterId())
+                .topicId(origin.topicId())
+                .checkCut(true)
+                .build();
+        DescribeSavedTopicResponse response =
+                cluster.await(cluster.call(3, request, 0, DescribeSavedTopicResponse.class, Function.identity()));
+        assertThat(response.errorMessage()).isNull();
+        return response;
+    }
+
+    private RestoreTopicResponse restore(boolean newestRecords) {
+        var request = RestoreTopicRequest.builder()
+                .name(TOPIC)
+                .clusterId(origin.clusterId())
+                .topicId(origin.topicId())
+                .newestRecords(newestRecords)
+                .build();
+        RestoreTopicResponse response =
+                cluster.await(cluster.call(3, request, 0, RestoreTopicResponse.class, Function.identity()));
+        assertThat(response.errorMessage()).isNull();
+        assertThat(response.partitions().get(0).problems()).isEmpty();
+        return response;
+    }
+
+    /** Restores by default, and returns the offsets of the records that a {@code read_committed} consumer gets. */
+    private List<Long> restoreAndRead() {
+        assertThat(check().cutProblem()).isEmpty();
+        return read(restore(false).partitions().get(0));
+    }
+
+    private List<Long> read(RestoreTopicResponse.Partition partition) {
+        cluster.runUntil(() -> cluster.leaderOf(BackupCluster.PARTITION) != 0);
+        cluster.run(500);
+        List<Long> committed = new ArrayList<>();
+        long[] next = {partition.startOffset()};
+        for (int fetches = 0; next[0] < partition.endOffset(); fetches++) {
+            assertThat(fetches).isLessThan(200);
+            var request = FetchRequest.builder()
+                    .maxBytes(1 << 20)
+                    .maxWaitMs(200)
+                    .minBytes(1)
+                    .isolationLevel((byte) 1)
+                    .topics(PlainRequests.fetch(cluster.image(3).topic(TOPIC).id(), source.partition, next[0])
+                            .topics())
+                    .build();
+            next[0] = cluster.await(cluster.call(
+                    cluster.leaderOf(BackupCluster.PARTITION),
+                    request,
+                    13,
+                    FetchResponse.class,
+                    response -> addCommitted(PlainRequests.fetched(response), next[0], committed)));
+        }
+        return committed;
+    }
+
+    /** Returns the next offset to fetch. */
+    private static long addCommitted(FetchResponse.Partition fetched, long from, List<Long> committed) {
+        long next = from;
+        var aborts = new ArrayList<>(fetched.abortedTransactions() == null ? List.of() : fetched.abortedTransactions());
+        Set<Long> aborting = new HashSet<>();
+        BatchCursor cursor = new BatchCursor().wrap(fetched.records());
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            RecordBatch batch = cursor.batch();
+            var begun = aborts.stream()
+                    .filter(abort -> abort.firstOffset() < batch.nextOffset())
+                    .toList();
+            begun.forEach(abort -> aborting.add(abort.producerId()));
+            aborts.removeAll(begun);
+            if (TransactionMarker.is(batch) && !TransactionMarker.parse(batch).commit()) {
+                aborting.remove(batch.producerId());
+            } else if (!batch.isControl() && !aborting.contains(batch.producerId())) {
+                Records.list(batch, 1 << 20).stream()
+                        .filter(record -> record.offset() >= from)
+                        .forEach(record -> committed.add(record.offset()));
+            }
+            next = batch.nextOffset();
+        }
+        return next;
+    }
+
+    @ParameterizedTest(name = "tiered: {0}")
+    @ValueSource(booleans = {false, true})
+    void endsWithinAnObjectAndAbortsWhatIsOpenThere(boolean tiered) {
+        startSource(tiered);
+        source.store.fail(1);
+        commit();
+        commit();
+        source.cluster.write(source.partition);
+        takeCut(true);
+        keyed.put("plain", "after the cut");
+        endWithCommit();
+        commit();
+        source.store.heal();
+        if (tiered) {
+            trim(1);
+        }
+        loseSource();
+        assertThat(saved().isCopy()).isNotEqualTo(tiered);
+        assertThat(saved().objects()).noneMatch(object -> object.endOffset() == 11);
+
+        RestoreTopicResponse restored = restore(false);
+
+        assertThat(restored.givenUp()).isEqualTo(6);
+        assertThat(read(restored.partitions().get(0))).containsExactly(0L, 1L, 2L, 4L, 5L, 6L);
+    }
+
+    @ParameterizedTest(name = "tiered: {0}")
+    @ValueSource(booleans = {false, true})
+    void bringsBackWhatWasTrimmedAfterTheCutAndNothingOlder(boolean tiered) {
+        startSource(tiered);
+        commit();
+        commit();
+        trim(4);
+        commit();
+        takeCut(true);
+        commit();
+        trim(16);
+        loseSource();
+
+        assertThat(restoreAndRead()).containsExactly(4L, 5L, 6L, 8L, 9L, 10L);
+    }
+
+    @Test
+    void keepsAValueThatCompactionRemovedForALaterOne() {
+        startSource(false);
+        source.set(Map.of("cleanup.policy", "compact", "segment.ms", "300"));
+        keyed.put("key", "old".repeat(500));
+        commit();
+        takeCut(true);
+        awaitBackup();
+        var first = saved().objects().get(0);
+        keyed.put("key", "new");
+        commit();
+        for (int i = 0; saved().objects().get(0).equals(first); i++) {
+            assertThat(i).isLessThan(100);
+            keyed.put("filler", "x".repeat(500));
+            source.cluster.run(200);
+        }
+        assertThat(keyed.records()).noneMatch(record -> record.startsWith("0 "));
+        loseSource();
+
+        assertThat(restoreAndRead()).containsExactly(0L, 1L, 2L, 3L);
+    }
+
+    @Test
+    void keepsAllRecordsIfNoTransactionFollowedTheCut() {
+        startSource(false);
+        commit();
+        takeCut(true);
+        keyed.put("plain", "after the cut");
+        loseSource();
+
+        assertThat(restoreAndRead()).containsExactly(0L, 1L, 2L, 4L);
+    }
+
+    @Test
+    void aPartitionThatIsNewerThanTheCutHasNoTransactions() {
+        startSource(false);
+        takeCut();
+        commit();
+        loseSource();
+
+        assertThat(restoreAndRead()).isEmpty();
+    }
+
+    @Test
+    void groupsTakeTheOffsetsOfTheCut() {
+        startSource(false);
+        commit();
+        takeCut(true);
+        cut.offsets(List.of(new SavedCut.Offset("deleted", origin.topicId(), 0, 2, "then", false)));
+        commit();
+        loseSource();
+
+        assertThat(restore(false).offsets())
+                .containsExactly(new RestoreTopicResponse.Offset("deleted", 0, 2, "then", false, 0, 0));
+    }
+
+    @Test
+    void theCheckNamesWhatCouldSplitOrIsMuchOlderThanTheBackup() {
+        startSource(false);
+        commit();
+        commit();
+        loseSource();
+        assertThat(check().hasCut()).isFalse();
+        assertThat(check().cutProblem()).isEqualTo("topic " + TOPIC + " has transactions");
+
+        takeCut(new SavedCut.Partition(0, 4, 4, 1, true));
+        assertThat(unfit()).isEmpty();
+        cut.freshUntilMs(1);
+        assertThat(unfit()).contains("gives up 4 offsets");
+
+        takeCut(new SavedCut.Partition(0, 8, 8, 1, true));
+        cut.freshUntilMs(1);
+        assertThat(unfit()).as("an old cut that gives up nothing").isEmpty();
+
+        takeCut(new SavedCut.Partition(0, 12, 12, 1, true));
+        assertThat(unfit()).contains("lacks offsets 8 to 11");
+
+        cut.topics(List.of(new SavedCut.Topic(origin.topicId(), false, List.of())));
+        assertThat(unfit()).contains("does not cover it");
+
+        takeCut(new SavedCut.Partition(0, 4, 4, 1, true));
+        saveCut();
+        assertThat(read(restore(true).partitions().get(0))).containsExactly(0L, 1L, 2L, 4L, 5L, 6L);
+    }
+
+    /** Makes the broker read the cut again. */
+    private void startRestore() {
+        var first = CheckRestoreRequest.builder().clusterId(origin.clusterId()).build();
+        cluster.await(cluster.call(3, first, 0, CheckRestoreResponse.class, Function.identity()));
+    }
+
+    private String unfit() {
+        saveCut();
+        startRestore();
+        assertThat(check().hasCut()).isTrue();
+        return check().cutProblem();
+    }
+
+    @Test
+    void aBackupWithoutTransactionsNeedsNoCut() {
+        startSource(false);
+        keyed.put("plain", "value");
+        loseSource();
+
+        assertThat(restoreAndRead()).containsExactly(0L);
+    }
+}
