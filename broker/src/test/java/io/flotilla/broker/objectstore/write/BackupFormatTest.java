@@ -52,6 +52,8 @@ final class BackupFormatTest {
     private static final RemoteObject COPIED = new RemoteObject(ORIGIN, 10, 20, 1, 8, 200, 90, 5, 6);
     private static final SavedGeneration ABORTING = new SavedGeneration(
             1, 1_000, Generation.EMPTY.plus(TIERED, 1, 0, 0), true, Set.of(TIERED.nonce()), true, false);
+    private static final SavedGeneration AT_CUT = new SavedGeneration(
+            1, 1_000, new Generation(2, 7, 1, List.of(TIERED), 0, 0), true, Set.of(TIERED.nonce()), true, true);
     private static final UndoList DELETIONS = new UndoList(Stream.of(
                     Cause.LOG_START, Cause.COMPACTION, Cause.SWITCHED_OFF)
             .map(cause -> new DeletedRange(1_000, cause, 2, 5, true, List.of(TIERED), List.of(new EpochStart(1, 0))))
@@ -109,13 +111,21 @@ final class BackupFormatTest {
                 .isFalse();
 
         store = emptyStore();
-        put(FixtureFiles.of(8, "backup", BackupFormatTest::writeAbortingBase));
+        put(FixtureFiles.of(8, "backup", () -> writeBase(ABORTING)));
         assertThat(new RestorePoints(store).base(ORIGIN).orElseThrow().copy()).isEqualTo(ABORTING);
     }
 
-    private static Map<String, byte[]> writeAbortingBase() throws IOException {
+    @Test
+    void aBaseSaysThatItEndsAtACut() throws Exception {
+        store = emptyStore();
+        put(FixtureFiles.of(9, "backup", () -> writeBase(AT_CUT)));
+
+        assertThat(new RestorePoints(store).base(ORIGIN).orElseThrow().copy()).isEqualTo(AT_CUT);
+    }
+
+    private static Map<String, byte[]> writeBase(SavedGeneration base) throws IOException {
         ObjectStore store = emptyStore();
-        new RestorePoints(store).saveBase(ORIGIN, new RestorePoint(SavedPartition.EMPTY, ABORTING, List.of()));
+        new RestorePoints(store).saveBase(ORIGIN, new RestorePoint(SavedPartition.EMPTY, base, List.of()));
         return contents(store);
     }
 
