@@ -1,9 +1,5 @@
 package io.flotilla.itests.objectstore;
 
-import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;
@@ -18,8 +14,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.StreamsConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,12 +103,12 @@ final class TransactionRestoreTest {
         feed(producer, counter);
         var purged = new TopicPartition(REPARTITION, 0);
         try (var consumer = clients.consumer(Map.of())) {
-        long beyondCut = consumer.endOffsets(List.of(purged)).get(purged) + 200;
-        Await.until("the backup has newer transactions and purges", () -> {
-            feed(producer, counter);
-            return consumer.beginningOffsets(List.of(purged)).get(purged) > beyondCut
-                    && observer.run("cluster restore").output().contains("offsets of counts\n");
-        });
+            long beyondCut = consumer.endOffsets(List.of(purged)).get(purged) + 200;
+            Await.until("the backup has newer transactions and purges", () -> {
+                feed(producer, counter);
+                return consumer.beginningOffsets(List.of(purged)).get(purged) > beyondCut
+                        && observer.run("cluster restore").output().contains("offsets of counts\n");
+            });
         }
         feed(producer, counter);
         clusters.destroy(lost);
@@ -136,7 +136,8 @@ final class TransactionRestoreTest {
         assertThat(fresh.out("consume requests --from-beginning --until-end").lines())
                 .hasSize(6);
         try (var tellers = new Clients(fresh.bootstrap()).consumer(Map.of("group.id", "tellers"))) {
-            assertThat(tellers.committed(Set.of(REQUESTS)).get(REQUESTS).offset()).isOne();
+            assertThat(tellers.committed(Set.of(REQUESTS)).get(REQUESTS).offset())
+                    .isOne();
         }
     }
 

@@ -6,12 +6,19 @@ import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.Seeds;
+import io.flotilla.sim.txn.TransactionCluster;
+import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.workloads.TierWorkload;
@@ -25,6 +32,7 @@ import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.SavedCut;
@@ -265,6 +273,52 @@ class RestoreAtCutTest {
     }
 
     @Test
+    void aTransactionThatIsOpenWhereTwoGenerationsOverlapStaysUncommitted() {
+        startSource(false);
+        var longDelay = ConfigRequests.allBrokers(Map.of("remote.storage.delete.delay.ms", "600000"));
+        source.cluster.call(1, longDelay, IncrementalAlterConfigsResponse.class);
+        source.store.fail(1);
+        commit();
+        source.cluster.write(source.partition);
+        keyed.put("plain", "before the cut");
+        takeCut(true);
+        endWithCommit();
+        source.store.heal();
+        trim(4);
+        source.cluster.run(500);
+        List<RemoteObject> first = saved().objects();
+        assertThat(first.get(0).endOffset()).isEqualTo(7);
+        source.store.expire(first.get(1).copyKey()::equals);
+        source.await(() -> saved().objects().get(0).endOffset() > 7);
+        loseSource();
+
+        assertThat(restoreAndRead()).containsExactly(0L, 1L, 2L, 7L);
+    }
+
+    @Test
+    void theRestoredClusterSavesItsOwnRecordsAtTheOffsetsThatTheCutGaveUp() {
+        startSource(false);
+        source.store.fail(1);
+        commit();
+        takeCut(true);
+        commit();
+        source.store.heal();
+        loseSource();
+        assertThat(restoreAndRead()).containsExactly(0L, 1L, 2L);
+
+        Replica leader = TransactionCluster.replica(
+                cluster.broker(cluster.leaderOf(BackupCluster.PARTITION)), BackupCluster.PARTITION);
+        cluster.append(leader);
+        cluster.run(2_000);
+
+        Origin own = new Origin(
+                cluster.image(3).clusterId(), cluster.image(3).topic(TOPIC).id(), 0);
+        RestorePoint saved = store.inspect(objects -> new RestorePoints(objects).find(own));
+        assertThat(saved.endOffset()).isEqualTo(5);
+        assertThat(saved.objects()).allMatch(object -> object.origin().equals(own));
+    }
+
+    @Test
     void keepsAValueThatCompactionRemovedForALaterOne() {
         startSource(false);
         source.set(Map.of("cleanup.policy", "compact", "segment.ms", "300"));
@@ -284,6 +338,8 @@ class RestoreAtCutTest {
         loseSource();
 
         assertThat(restoreAndRead()).containsExactly(0L, 1L, 2L, 3L);
+        cut.keptUntilMs(1);
+        assertThat(unfit()).contains("compaction may have removed");
     }
 
     @Test
@@ -360,6 +416,22 @@ class RestoreAtCutTest {
         startRestore();
         assertThat(check().hasCut()).isTrue();
         return check().cutProblem();
+    }
+
+    @Test
+    void aForcedRecoveryOutdatesTheCut() {
+        startSource(false);
+        commit();
+        takeCut(true);
+        loseSource();
+        var recovered =
+                new SavedGeneration(RecoveryTerms.next(1, 0), 1, saved().copy().generation());
+        store.inspect(objects -> {
+            new Generations(objects, origin).save(recovered, new Revision(recovered.term(), 1));
+            return recovered;
+        });
+
+        assertThat(unfit()).contains("a forced recovery");
     }
 
     @Test

@@ -32,11 +32,11 @@ record CutCheck(SavedTopic topic, TopicCut ofTopic) {
     }
 
     private Optional<String> age(SavedCut cut, PartitionCut.Loss loss) {
-        if (loss.savedMs() <= cut.freshUntilMs()) {
-            return Optional.empty();
-        }
         boolean mayBeCompacted =
                 loss.savedMs() > cut.keptUntilMs() && topic.cleanupPolicy().contains("compact");
+        if (loss.savedMs() <= cut.freshUntilMs() && !mayBeCompacted) {
+            return Optional.empty();
+        }
         return Optional.of("the cut of %s gives up %d offsets, which were saved until %s%s"
                 .formatted(
                         time(cut.takenMs()),
