@@ -343,6 +343,47 @@ class RestoreAtCutTest {
     }
 
     @Test
+    void findsTheFirstTransactionsAfterCompactionHasLeftOnlyAnAbortMarker() {
+        startSource(false);
+        source.set(Map.of("cleanup.policy", "compact", "segment.ms", "300", "delete.retention.ms", "100"));
+        takeCut(false);
+        commit();
+        source.cluster.write(source.partition);
+        source.cluster.abort();
+        for (int i = 0; savedTransactionalBatches() != 1; i++) {
+            assertThat(i).isLessThan(100);
+            keyed.put("filler", "x".repeat(500));
+            source.cluster.run(200);
+        }
+        loseSource();
+
+        assertThat(restoreAndRead()).isEmpty();
+    }
+
+    /** Counts markers too. */
+    private int savedTransactionalBatches() {
+        int[] count = {0};
+        source.store.inspect(objects -> new RestorePoints(objects)
+                .read(saved(), batch -> count[0] += batch.isTransactional() && batch.recordCount() > 0 ? 1 : 0));
+        return count[0];
+    }
+
+    @Test
+    void theCheckNamesACompactedTopicWhoseUndoListMayHaveExpired() {
+        startSource(false);
+        source.set(Map.of("cleanup.policy", "compact"));
+        commit();
+        takeCut(true);
+        commit();
+        source.cluster.run(3_000);
+        loseSource();
+        assertThat(unfit()).isEmpty();
+
+        cut.keptUntilMs(1);
+        assertThat(unfit()).contains("compaction may have removed");
+    }
+
+    @Test
     void keepsAllRecordsIfNoTransactionFollowedTheCut() {
         startSource(false);
         commit();

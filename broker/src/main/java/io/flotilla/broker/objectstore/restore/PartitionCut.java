@@ -21,6 +21,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Decides where a restore ends one partition, so that it splits no transaction; see docs/internals/cuts.md. Blocks. */
 final class PartitionCut {
@@ -54,8 +55,13 @@ final class PartitionCut {
     /** Whether the last saved records have transactions, which a restore without a cut could split. An earlier restore's are settled. */
     boolean endsWithTransactions() throws IOException {
         long probe = new UnfinishedTransactions(store, newest).startOfProbe();
-        return hasTransactionsFrom(probe)
-                && hasTransactionsFrom(Math.max(probe, atCreation().endOffset()));
+        return hasBatchFrom(probe, PartitionCut::mayCommit)
+                && hasBatchFrom(Math.max(probe, atCreation().endOffset()), PartitionCut::mayCommit);
+    }
+
+    /** An earlier restore adds abort markers after its base, so those prove no new transaction. */
+    private static boolean mayCommit(RecordBatch batch) {
+        return TransactionMarker.is(batch) ? TransactionMarker.parse(batch).commit() : batch.isTransactional();
     }
 
     /** Keeps all saved records, unless the cut covers the topic and transactions may differ from the cut's. */
@@ -76,7 +82,10 @@ final class PartitionCut {
                 && (newest.startOffset() > cut.startOffset()
                         || newest.endOffset() < cut.endOffset()
                         || !deletedSince(cut, topic.takenMs()).isEmpty());
-        return hasChanged || hasTransactionsFrom(cut.endOffset()) ? endAt(cut, topic.takenMs()) : all;
+        // Compaction leaves only each producer's last marker, so an abort can be all that shows of its earlier commits.
+        return hasChanged || hasBatchFrom(cut.endOffset(), RecordBatch::isTransactional)
+                ? endAt(cut, topic.takenMs())
+                : all;
     }
 
     /** What a cut would have said of a partition at its creation: it was empty, or had what a restore gave it. */
@@ -87,8 +96,7 @@ final class PartitionCut {
                 .orElse(new SavedCut.Partition(0, 0, 0, 0, false));
     }
 
-    /** Abort markers do not count: without its marker, a restore aborts the transaction too. */
-    private boolean hasTransactionsFrom(long offset) throws ObjectStoreException {
+    private boolean hasBatchFrom(long offset, Predicate<RecordBatch> wanted) throws ObjectStoreException {
         if (offset >= newest.endOffset()) {
             return false;
         }
@@ -97,10 +105,7 @@ final class PartitionCut {
             if (piece.between(offset, newest.endOffset()) instanceof Piece.Batches batches) {
                 BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(batches.bytes()));
                 while (cursor.next() == BatchCursor.Step.BATCH) {
-                    RecordBatch batch = cursor.batch();
-                    if (TransactionMarker.is(batch)
-                            ? TransactionMarker.parse(batch).commit()
-                            : batch.isTransactional()) {
+                    if (wanted.test(cursor.batch())) {
                         return true;
                     }
                 }
