@@ -117,7 +117,7 @@ public final class LedgerSimulation {
             switch (random.nextInt(3)) {
                 case 0 -> broker.kill();
                 case 1 -> broker.losePower();
-                default -> cutOff(broker);
+                default -> cluster.cutOff(broker);
             }
             operator.pass(random.nextInt(2_000));
             network.unblockAll();
@@ -125,15 +125,6 @@ public final class LedgerSimulation {
             operator.pass(random.nextInt(1_000));
         }
         operator.heal();
-    }
-
-    private void cutOff(SimBroker broker) {
-        for (SimBroker other : cluster.all()) {
-            if (other.id() != broker.id()) {
-                network.block(broker.host(), other.host());
-                network.block(other.host(), broker.host());
-            }
-        }
     }
 
     private void restoreVolume() {

@@ -2,14 +2,13 @@ package io.flotilla.sim;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.Superseded;
-import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
-import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.BucketOwner.Setting;
 import io.flotilla.sim.RestorePlan.Store;
@@ -46,7 +45,7 @@ public final class LostClusterSimulation {
     /**
      * What a seed does.
      *
-     * @param oldFormat whether the store's lists and offsets lose what format version 8 added, before the restore
+     * @param oldFormat whether the store loses its cut, and its lists and offsets what format version 8 added, before the restore
      */
     public record Plan(int brokers, Store store, boolean oldFormat, Set<Setting> bucket) {
         public Plan(int brokers, Store store, boolean oldFormat) {
@@ -79,7 +78,7 @@ public final class LostClusterSimulation {
     private final RestoreOperator operator;
     private final Ledger ledger;
     private final Ledger.Target target;
-    private final Map<SimBroker, MemoryFileSystem> emptyDisks = new LinkedHashMap<>();
+    private final EmptyDisks emptyDisks;
     private boolean warned;
 
     private LostClusterSimulation(SimOptions options, Variant variant, Plan plan) {
@@ -97,8 +96,8 @@ public final class LostClusterSimulation {
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
         this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
+        this.emptyDisks = new EmptyDisks(cluster);
         cluster.stopObserving();
-        cluster.all().forEach(broker -> emptyDisks.put(broker, broker.disk().copy()));
     }
 
     public static Outcome run(SimOptions options, Variant variant, Plan plan) {
@@ -133,7 +132,7 @@ public final class LostClusterSimulation {
         }
         startClients();
         operator.pass(1_000);
-        ledger.check(target, new Loss(saved, restored));
+        ledger.check(target, plan.oldFormat() ? new Loss(saved, restored) : Loss.atCut(saved, restored));
         trimAndAwaitErasure();
     }
 
@@ -162,7 +161,7 @@ public final class LostClusterSimulation {
         ledger.startConsumers(target);
     }
 
-    /** Waits until the store has the topics, and the records that this cluster has now. */
+    /** Waits until the store has the topics, and a cut after the records that this cluster has now. */
     private void awaitSaved() {
         MetadataImage image = cluster.broker(1).broker().image();
         List<Replica> replicas = cluster.all().stream()
@@ -175,15 +174,20 @@ public final class LostClusterSimulation {
                     .forEach(replica -> ends.merge(origin(image, partition), replica.highWatermark(), Math::max));
         }
         ledger.awaitNone(() -> ends.entrySet().stream()
-                .filter(end -> !isSaved(end.getKey(), end.getValue()))
+                .filter(end -> !isSaved(image, end.getKey(), end.getValue()))
                 .map(end -> "the store lacks records of " + end.getKey())
                 .toList());
     }
 
-    private boolean isSaved(Origin origin, long end) {
-        return store.inspect(objects ->
-                new Backups(objects).topic(origin.clusterId(), origin.topicId()).isPresent()
-                        && new RestorePoints(objects).saved(origin).endOffset() >= end);
+    /** A cut is saved after its topics and records. */
+    private boolean isSaved(MetadataImage image, Origin origin, long end) {
+        String folder = CutFolder.prefix(image.clusterId(), image.backupId());
+        return store.inspect(objects -> CutFolder.read(objects, folder)).stream()
+                .flatMap(cut -> cut.topics().stream())
+                .filter(topic -> topic.topicId().equals(origin.topicId()))
+                .flatMap(topic ->
+                        topic.partitions().stream().skip(origin.partition()).limit(1))
+                .anyMatch(partition -> partition.endOffset() >= end);
     }
 
     private void loseAndRestore() {
@@ -198,7 +202,7 @@ public final class LostClusterSimulation {
         if (plan.oldFormat()) {
             saveInOldFormat(image);
         }
-        emptyDisks.forEach((broker, empty) -> broker.disk().restore(empty.copy()));
+        emptyDisks.install();
         owner.expireCredentialsSoon();
         operator.heal();
         warned |=
@@ -224,6 +228,7 @@ public final class LostClusterSimulation {
     }
 
     private void saveInOldFormat(MetadataImage image) {
+        store.expire(key -> key.startsWith(CutFolder.prefix(image.clusterId(), image.backupId())));
         Revision newest = new Revision(Integer.MAX_VALUE, 0);
         store.inspect(objects -> {
             Backups backups = new Backups(objects);

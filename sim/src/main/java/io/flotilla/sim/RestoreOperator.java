@@ -18,6 +18,8 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.DescribeSavedTopicRequest;
+import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
@@ -51,7 +53,12 @@ final class RestoreOperator extends ScriptedCluster {
 
     void setUp(int replicas, Map<String, String> topicSettings) {
         heal();
-        var topics = Ledger.topics(replicas);
+        create(Ledger.topics(replicas), topic -> topicSettings);
+        subscribe();
+    }
+
+    /** @param settings by the topic's name */
+    void create(List<CreateTopicsRequest.Topic> topics, Function<String, Map<String, String>> settings) {
         call(
                 cluster.broker(1),
                 CreateTopicsRequest.builder()
@@ -59,8 +66,7 @@ final class RestoreOperator extends ScriptedCluster {
                         .timeoutMs(TIMEOUT_MS)
                         .build(),
                 CreateTopicsResponse.class);
-        topics.forEach(topic -> configure(ConfigRequests.topic(topic.name(), topicSettings)));
-        subscribe();
+        topics.forEach(topic -> configure(ConfigRequests.topic(topic.name(), settings.apply(topic.name()))));
     }
 
     /** Starts the groups and the queue at the end of their empty topics, as their first consumers would. */
@@ -90,10 +96,33 @@ final class RestoreOperator extends ScriptedCluster {
     /** Restores the ledger's topics and offsets from what a lost cluster saved, and returns the answer for each partition. */
     List<RestoreTopicResponse.Partition> restoreFromStore(MetadataImage lost) {
         configure(Ledger.QUEUE_SETTINGS);
+        return restore(lost, Ledger.PARTITIONS);
+    }
+
+    /** Returns why a restore with default options would refuse for the sake of transactions. */
+    List<String> checkRestore(MetadataImage lost, List<Partition> wanted) {
+        return topicsOf(wanted).stream()
+                .map(topic -> DescribeSavedTopicRequest.builder()
+                        .clusterId(lost.clusterId())
+                        .topicId(lost.topic(topic).id())
+                        .checkCut(true)
+                        .build())
+                .map(request ->
+                        insist(request, DescribeSavedTopicResponse.class, DescribeSavedTopicResponse::errorCode))
+                .map(DescribeSavedTopicResponse::cutProblem)
+                .filter(problem -> !problem.isEmpty())
+                .toList();
+    }
+
+    private static List<String> topicsOf(List<Partition> partitions) {
+        return partitions.stream().map(Partition::topic).distinct().toList();
+    }
+
+    /** Restores topics and their groups' offsets, and returns the answer for each partition. */
+    List<RestoreTopicResponse.Partition> restore(MetadataImage lost, List<Partition> wanted) {
         createCoordinators();
         List<RestoreTopicResponse.Partition> partitions = new ArrayList<>();
-        for (String topic :
-                Ledger.PARTITIONS.stream().map(Partition::topic).distinct().toList()) {
+        for (String topic : topicsOf(wanted)) {
             var request = RestoreTopicRequest.builder()
                     .name(topic)
                     .clusterId(lost.clusterId())

@@ -41,6 +41,7 @@ public final class SimCluster {
     private static final String SECOND_DIRECTORY = "/data2";
 
     private final Subnet subnet;
+    private final SimNetwork network;
     private final boolean twoDirectories;
     private final int maxOpenSegments;
     private final boolean holdsLevels;
@@ -81,6 +82,7 @@ public final class SimCluster {
             boolean tiered,
             Map<String, String> overrides) {
         this.subnet = subnet;
+        this.network = network;
         objectStore = tiered ? new SimObjectStore(world) : null;
         tiers = tiered ? new TierOracle(world, objectStore) : null;
         RandomGenerator random = world.newRandom();
@@ -241,6 +243,16 @@ public final class SimCluster {
 
     public List<SimBroker> running() {
         return brokers.stream().filter(SimBroker::isRunning).toList();
+    }
+
+    /** Blocks both directions between a broker and all others. */
+    public void cutOff(SimBroker broker) {
+        for (SimBroker other : brokers) {
+            if (other.id() != broker.id()) {
+                network.block(broker.host(), other.host());
+                network.block(other.host(), broker.host());
+            }
+        }
     }
 
     /** The partitions of these topics that a broker leads. */

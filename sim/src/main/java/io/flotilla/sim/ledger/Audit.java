@@ -7,6 +7,7 @@ import io.flotilla.sim.workloads.transactions.Copier;
 import io.flotilla.sim.world.Excuse;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Compares what the ledger's clients did with what a new {@code read_committed} consumer reads. Repeated work is a violation only for a finished job, after a recovery without loss. */
+/** Compares what the ledger's clients did with what a new {@code read_committed} consumer reads. Repeated work is a violation only after a restore to a cut, or for a finished job after a recovery without loss. */
 final class Audit {
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -111,6 +112,28 @@ final class Audit {
         if (loss.equals(Loss.NONE)) {
             consumed.repeated.forEach(job -> found.add("the queue has repeated the finished job " + job));
         }
+        if (loss.endsAtCut()) {
+            found.addAll(splitOrRepeated(read.keySet()));
+        }
+        return found;
+    }
+
+    private List<String> splitOrRepeated(Set<String> read) {
+        List<String> found = new ArrayList<>();
+        Set<String> processed = new HashSet<>();
+        works.forEach((name, work) -> {
+            List<String> keys =
+                    work.keys.values().stream().flatMap(List::stream).toList();
+            if (read.containsAll(keys)) {
+                work.keys.getOrDefault(Ledger.RESULTS, List.of()).stream()
+                        .map(Copier::inputOf)
+                        .distinct()
+                        .filter(input -> !processed.add(input))
+                        .forEach(input -> found.add("input " + input + " was processed twice"));
+            } else if (keys.stream().anyMatch(read::contains)) {
+                found.add(name + " is split");
+            }
+        });
         return found;
     }
 

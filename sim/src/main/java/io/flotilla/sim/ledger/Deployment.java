@@ -16,13 +16,13 @@ public final class Deployment {
     private final List<Workload> workloads = new ArrayList<>();
     private boolean stopped;
 
-    Deployment(SimNetwork network, Subnet subnet, String name) {
+    public Deployment(SimNetwork network, Subnet subnet, String name) {
         this.network = network;
         this.subnet = subnet;
         this.name = name;
     }
 
-    SimClient newClient(String role) {
+    public SimClient newClient(String role) {
         SimClient client = new SimClient(name + "." + role, "10.0.4.1", subnet, network.world(), network);
         clients.add(client);
         if (stopped) {
@@ -35,12 +35,12 @@ public final class Deployment {
         return clients;
     }
 
-    void run(Workload workload) {
+    public void run(Workload workload) {
         workloads.add(workload);
         workload.start();
     }
 
-    List<Workload> workloads() {
+    public List<Workload> workloads() {
         return workloads;
     }
 

@@ -10,6 +10,7 @@ import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.GroupStart;
 import io.flotilla.sim.workloads.PartitionReader;
 import io.flotilla.sim.workloads.PartitionReader.Reads;
+import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.workloads.ProducerWorkload;
 import io.flotilla.sim.workloads.Workload;
 import io.flotilla.sim.workloads.transactions.Copier;
@@ -95,13 +96,8 @@ public final class Ledger {
 
     /** Returns the topics to create. Their settings must keep all records. */
     public static List<CreateTopicsRequest.Topic> topics(int replicas) {
-        return Stream.of(FIRST_ENTRIES.get(FIRST_ENTRIES.size() - 1), RESULTS, NOTES)
-                .map(last -> CreateTopicsRequest.Topic.builder()
-                        .name(last.topic())
-                        .numPartitions(last.number() + 1)
-                        .replicationFactor((short) replicas)
-                        .build())
-                .toList();
+        return PlainRequests.topicsOf(
+                Stream.concat(FIRST_ENTRIES.stream(), Stream.of(RESULTS, NOTES)).toList(), replicas);
     }
 
     /** Starts the producers. They take over the transactional ids of earlier ones. */

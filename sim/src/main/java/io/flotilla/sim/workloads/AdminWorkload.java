@@ -182,16 +182,7 @@ public final class AdminWorkload {
             }
             long offset = random.nextLong(end);
             history.add(new Event.DeletionAllowed(partition, offset));
-            DeleteRecordsRequest request = DeleteRecordsRequest.builder()
-                    .topics(List.of(DeleteRecordsRequest.Topic.builder()
-                            .name(partition.topic())
-                            .partitions(List.of(DeleteRecordsRequest.Partition.builder()
-                                    .partitionIndex(partition.number())
-                                    .offset(offset)
-                                    .build()))
-                            .build()))
-                    .timeoutMs(TIMEOUT_MS)
-                    .build();
+            DeleteRecordsRequest request = PlainRequests.deleteRecords(partition, offset, TIMEOUT_MS);
             client.call(leader, request, DeleteRecordsResponse.class, TIMEOUT_MS, response -> {});
         });
     }

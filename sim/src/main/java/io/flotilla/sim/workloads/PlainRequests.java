@@ -5,6 +5,8 @@ import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
@@ -12,7 +14,9 @@ import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.record.RecordBatchBuilder;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +99,26 @@ public final class PlainRequests {
         var position = new AlterShareGroupOffsetsRequest.Partition(partition.number(), offset);
         return new AlterShareGroupOffsetsRequest(
                 group, List.of(new AlterShareGroupOffsetsRequest.Topic(partition.topic(), List.of(position))));
+    }
+
+    /** Returns the topics to create so that these partitions exist. */
+    public static List<CreateTopicsRequest.Topic> topicsOf(List<Partition> partitions, int replicas) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        partitions.forEach(partition -> counts.merge(partition.topic(), partition.number() + 1, Math::max));
+        return counts.entrySet().stream()
+                .map(count -> CreateTopicsRequest.Topic.builder()
+                        .name(count.getKey())
+                        .numPartitions(count.getValue())
+                        .replicationFactor((short) replicas)
+                        .build())
+                .toList();
+    }
+
+    /** Returns a request that deletes the records below an offset. */
+    public static DeleteRecordsRequest deleteRecords(Partition partition, long offset, int timeoutMs) {
+        var below = new DeleteRecordsRequest.Partition(partition.number(), offset);
+        return new DeleteRecordsRequest(
+                List.of(new DeleteRecordsRequest.Topic(partition.topic(), List.of(below))), timeoutMs);
     }
 
     /** Returns a request that does not wait for records. */

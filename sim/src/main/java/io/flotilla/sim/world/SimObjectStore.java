@@ -45,7 +45,7 @@ public final class SimObjectStore implements ObjectStore {
     private long delayNanos = USUAL_DELAY;
     private double failureRate;
     private boolean refusesDeletes;
-    private boolean refusesPuts;
+    private Predicate<String> refusedPuts = key -> false;
     private int lateChanges;
 
     public SimObjectStore(SimWorld world) {
@@ -76,7 +76,12 @@ public final class SimObjectStore implements ObjectStore {
 
     /** As if the bucket were full. */
     public void refusePuts() {
-        refusesPuts = true;
+        refusePuts(key -> true);
+    }
+
+    /** As if the brokers lacked the permission for some keys. */
+    public void refusePuts(Predicate<String> keys) {
+        refusedPuts = keys;
     }
 
     /** Whether a change that timed out has yet to take effect. */
@@ -130,7 +135,7 @@ public final class SimObjectStore implements ObjectStore {
         delayNanos = USUAL_DELAY;
         failureRate = 0;
         refusesDeletes = false;
-        refusesPuts = false;
+        refusedPuts = key -> false;
     }
 
     /** How long the next call takes, in nanoseconds. */
@@ -141,7 +146,7 @@ public final class SimObjectStore implements ObjectStore {
     @Override
     public void put(String key, Content content) throws ObjectStoreException {
         bucket.checkCredentials();
-        if (refusesPuts) {
+        if (refusedPuts.test(key)) {
             throw new ObjectStoreException(Kind.REFUSED, "quota exceeded");
         } else if (objects.containsKey(key)) {
             bucket.checkOverwrite(key);

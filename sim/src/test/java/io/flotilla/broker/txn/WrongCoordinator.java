@@ -9,5 +9,12 @@ public final class WrongCoordinator {
         }
     };
 
+    public static final TransactionRules CUTS_HOLD_NO_COMMITS = new TransactionRules() {
+        @Override
+        boolean cutsHoldCommits() {
+            return false;
+        }
+    };
+
     private WrongCoordinator() {}
 }

@@ -73,6 +73,23 @@ class AuditTest {
     }
 
     @Test
+    void aCutAllowsNoRepeatedResult() {
+        history.add(new Event.Enlisted("p", Ledger.RESULTS, "p<debit"));
+        history.add(new Event.Enlisted("q", Ledger.RESULTS, "q<debit"));
+        assertThat(violations(Loss.atCut(0, 9))).isEmpty();
+        read.put("q<debit", Ledger.RESULTS);
+        consumed.worked.add("q<debit");
+        assertThat(violations(Loss.atCut(0, 9))).containsExactly("input debit was processed twice");
+    }
+
+    @Test
+    void onlyACutKeepsATransactionWholeBetweenPartitions() {
+        history.add(new Event.Enlisted("t", Ledger.ENTRIES.get(1), "other half"));
+        assertThat(violations(new Loss(0, 9))).isEmpty();
+        assertThat(violations(Loss.atCut(0, 9))).containsExactly("t is split");
+    }
+
+    @Test
     void aLossExcusesNoLaterRecord() {
         history.add(new Event.SendInvoked("clerk", Ledger.NOTES, "note"));
         history.add(new Event.SendKept("clerk", Ledger.NOTES, "note"));

@@ -58,6 +58,7 @@ public final class TransactionalApplication implements Workload {
      *
      * @param clients makes the client of an instance with this name
      * @param pauseMs the mean time between the beginnings of two transactions
+     * @param riskyOneIn one of so many transactions draws a {@link Plan}, and the others commit
      */
     public record Context(
             SimWorld world,
@@ -65,7 +66,18 @@ public final class TransactionalApplication implements Workload {
             History history,
             ClientOracle oracle,
             int brokers,
-            int pauseMs) {}
+            int pauseMs,
+            int riskyOneIn) {
+        public Context(
+                SimWorld world,
+                Function<String, SimClient> clients,
+                History history,
+                ClientOracle oracle,
+                int brokers,
+                int pauseMs) {
+            this(world, clients, history, oracle, brokers, pauseMs, 1);
+        }
+    }
 
     private final String name;
     private final Context context;
@@ -123,6 +135,9 @@ public final class TransactionalApplication implements Workload {
     }
 
     private Plan drawPlan() {
+        if (context.riskyOneIn() > 1 && random.nextInt(context.riskyOneIn()) > 0) {
+            return Plan.COMMIT;
+        }
         int total = 0;
         Plan drawn = Plan.COMMIT;
         for (Plan plan : Plan.values()) {

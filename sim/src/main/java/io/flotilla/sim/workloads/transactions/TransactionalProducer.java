@@ -235,7 +235,7 @@ public final class TransactionalProducer {
     }
 
     /** Commits a group's offset as part of the transaction. */
-    void sendOffset(String group, Partition partition, long offset, Consumer<Status> done) {
+    public void sendOffset(String group, Partition partition, long offset, Consumer<Status> done) {
         Runnable commit = () -> commitOffset(group, partition, offset, done);
         if (v2) {
             commit.run();

@@ -1,0 +1,5 @@
+/** An exactly-once application in the manner of Kafka Streams, by which a simulation judges a restore from the object store. */
+@NullMarked
+package io.flotilla.sim.pipeline;
+
+import org.jspecify.annotations.NullMarked;
