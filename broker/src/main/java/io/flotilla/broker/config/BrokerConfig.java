@@ -25,6 +25,7 @@ import java.util.TreeMap;
 public final class BrokerConfig {
 
     private final SortedMap<String, String> texts;
+    private final SortedMap<String, String> shown;
     private final SortedMap<String, String> derived;
     private final SortedMap<String, Object> values;
     private final Listeners listeners;
@@ -34,12 +35,14 @@ public final class BrokerConfig {
     /** Takes values that {@link ConfigReader} has checked. */
     BrokerConfig(
             SortedMap<String, String> texts,
+            SortedMap<String, String> shown,
             SortedMap<String, String> derived,
             SortedMap<String, Object> values,
             Listeners listeners,
             Optional<String> warning,
             Optional<String> firstStartProblem) {
         this.texts = Collections.unmodifiableSortedMap(texts);
+        this.shown = Collections.unmodifiableSortedMap(shown);
         this.derived = Collections.unmodifiableSortedMap(derived);
         this.values = values;
         this.listeners = listeners;
@@ -105,7 +108,7 @@ public final class BrokerConfig {
                 allValues.put(property.name(), value);
             }
         });
-        return new BrokerConfig(texts, allDerived, allValues, listeners, warning, firstStartProblem);
+        return new BrokerConfig(texts, shown, allDerived, allValues, listeners, warning, firstStartProblem);
     }
 
     /** The value that counts: the one set, else the default, else null. */
@@ -123,6 +126,11 @@ public final class BrokerConfig {
     /** What was set, by name. */
     public SortedMap<String, String> explicit() {
         return texts;
+    }
+
+    /** Like {@link #explicit()}, with a config provider's reference in place of each value that may be a secret. Passwords still need hiding. */
+    public SortedMap<String, String> shown() {
+        return shown;
     }
 
     /** Defaults that follow from other properties or the {@linkplain #on machine}, by name. */

@@ -85,7 +85,7 @@ public final class BrokerSettings {
     /** Returns the properties that differ from the built-in defaults, each {@linkplain #printable(String, String) without secrets}. */
     public static SortedMap<String, String> printable(BrokerConfig config) {
         SortedMap<String, String> settings = new TreeMap<>(config.derivedDefaults());
-        settings.putAll(config.explicit());
+        settings.putAll(config.shown());
         settings.replaceAll(BrokerSettings::printable);
         return settings;
     }

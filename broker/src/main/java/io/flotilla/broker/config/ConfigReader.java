@@ -14,16 +14,19 @@ import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.ConfigProviders;
 import io.flotilla.broker.config.read.IgnoredSettings;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile.Entry;
 import io.flotilla.broker.config.read.StraySecrets;
 import io.flotilla.broker.config.read.ValueType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +36,11 @@ import java.util.stream.Stream;
 public final class ConfigReader {
     private static final List<ValueType> NO_SECRETS =
             List.of(ValueType.BOOLEAN, ValueType.SHORT, ValueType.INT, ValueType.LONG, ValueType.DOUBLE);
+
+    /** Addresses and places that the broker tells its clients anyway. */
+    private static final Pattern PUBLISHED =
+            Pattern.compile("(.*\\.)?listeners?|controller\\.quorum\\.voters|broker\\.rack|cluster\\.id|log\\.dirs?");
+
     private static final String ALONE = "This broker forms a cluster of its own, because Flotilla has no ZooKeeper."
             + " Set controller.quorum.voters=ID@host:port,... on every broker, or remove zookeeper.connect to run it alone";
     private static final String NO_ACLS =
@@ -43,6 +51,10 @@ public final class ConfigReader {
     private final IgnoredSettings ignored = new IgnoredSettings();
     private final KafkaVariables kafkaVariables = new KafkaVariables();
     private final StraySecrets straySecrets = new StraySecrets();
+    private Map<String, String> environment = System.getenv();
+
+    /** The default of {@code log.dir} in a container; null elsewhere. */
+    private String containerData;
 
     /** @param source where the entries come from, for messages about what is missing */
     public ConfigReader(String source) {
@@ -63,6 +75,7 @@ public final class ConfigReader {
     }
 
     ConfigReader environment(Map<String, String> variables) {
+        environment = variables;
         return replace(new ContainerEnvironment(variables, ignored, kafkaVariables).entries());
     }
 
@@ -73,7 +86,7 @@ public final class ConfigReader {
     }
 
     ConfigReader containerDefaults(String dataDirectory) {
-        ContainerEnvironment.addDefaults(draft.entries, dataDirectory);
+        containerData = dataDirectory;
         return this;
     }
 
@@ -88,7 +101,11 @@ public final class ConfigReader {
     }
 
     public BrokerConfig finish() {
-        LinkClientFile.includeAll(draft, ignored);
+        resolveReferences();
+        if (containerData != null) {
+            ContainerEnvironment.addDefaults(draft.entries, containerData);
+        }
+        LinkClientFile.includeAll(draft, ignored, environment);
         List.copyOf(draft.entries.values()).forEach(this::parse);
         matchIds();
         for (Property<?> property : BrokerProperties.all().values()) {
@@ -105,14 +122,38 @@ public final class ConfigReader {
         BrokerProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
         SortedMap<String, String> texts = new TreeMap<>();
-        draft.entries.forEach((name, entry) -> texts.put(name, entry.value().trim()));
+        SortedMap<String, String> shown = new TreeMap<>();
+        draft.entries.forEach((name, entry) -> {
+            texts.put(name, entry.value().trim());
+            shown.put(name, entry.unresolved() == null || isPublic(name) ? texts.get(name) : entry.unresolved());
+        });
         return new BrokerConfig(
                 texts,
+                shown,
                 draft.derived,
                 draft.values,
                 listeners.orElseThrow(),
                 warning(listeners.orElseThrow()),
                 zooKeeperProblem());
+    }
+
+    private void resolveReferences() {
+        List<String> problems = new ArrayList<>();
+        Map<String, Entry> resolved = ConfigProviders.resolveBroker(draft.entries, environment, problems::add);
+        if (!problems.isEmpty()) {
+            draft.problems.addAll(problems);
+            refuseIfAnyProblem();
+        }
+        draft.entries.clear();
+        draft.entries.putAll(resolved);
+    }
+
+    /** Whether a property cannot hold a secret. Tools compute with such values, so they see them resolved. */
+    private static boolean isPublic(String name) {
+        Property<?> property = BrokerSettings.find(name);
+        return NO_SECRETS.contains(property.type())
+                || property.dynamic()
+                || PUBLISHED.matcher(name).matches();
     }
 
     private void checkClusterSettings() {
@@ -198,11 +239,15 @@ public final class ConfigReader {
                 ignored.add(entry.name(), IcebergProperties.CATALOG_URI + " is not set");
             }
         } catch (IllegalArgumentException e) {
+            // A parser may quote any part of a value that is no password.
+            String why = quoted && entry.unresolved() != null
+                    ? "the value of " + entry.unresolved() + " is not allowed; must be " + property.allowed()
+                    : e.getMessage();
             if (MirrorLinkProperties.isTuning(entry.name())) {
                 draft.entries.remove(entry.name());
-                ignored.add(entry.name(), e.getMessage());
+                ignored.add(entry.name(), entry.redact(why));
             } else {
-                draft.problem(entry, e.getMessage());
+                draft.problem(entry, why);
             }
         }
     }

@@ -9,6 +9,7 @@ import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.config.properties.LinkOAuthProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.ConfigProviders;
 import io.flotilla.broker.config.read.IgnoredSettings;
 import io.flotilla.broker.config.read.LibrdkafkaNames;
 import io.flotilla.broker.config.read.Property;
@@ -41,11 +42,13 @@ final class LinkClientFile {
     private final Path file;
     private final Map<String, Entry> entries;
 
-    private LinkClientFile(ConfigDraft draft, String prefix, Path file) throws IOException {
+    private LinkClientFile(ConfigDraft draft, String prefix, Path file, Map<String, String> environment)
+            throws IOException {
         this.draft = draft;
         this.prefix = prefix;
         this.file = file;
-        this.entries = translated(PropertyFile.readClient(file));
+        this.entries = translated(
+                ConfigProviders.resolveClient(PropertyFile.readClient(file), environment, draft.problems::add));
     }
 
     /** The link's own properties take part, because they win over the file's in either spelling. */
@@ -65,7 +68,7 @@ final class LinkClientFile {
     }
 
     /** Adds the entries of each link's file that the draft lacks. */
-    static void includeAll(ConfigDraft draft, IgnoredSettings ignored) {
+    static void includeAll(ConfigDraft draft, IgnoredSettings ignored, Map<String, String> environment) {
         for (String link : MirrorLinkProperties.links(draft.entries.keySet())) {
             String prefix = MirrorLinkProperties.prefix(link);
             Entry path = draft.entries.get(prefix + CLIENT_CONFIG.name());
@@ -73,7 +76,7 @@ final class LinkClientFile {
                 continue;
             }
             try {
-                new LinkClientFile(draft, prefix, Path.of(path.value().strip())).include(ignored);
+                new LinkClientFile(draft, prefix, Path.of(path.value().strip()), environment).include(ignored);
             } catch (IOException | InvalidPathException e) {
                 // Not quoted: the value may be the file's content.
                 draft.problem(
@@ -103,7 +106,7 @@ final class LinkClientFile {
                 }
             } else if (!value.isEmpty() || name.equals(TlsProperties.VERIFY_HOST_NAMES.name())) {
                 String located = name.endsWith(".location") ? PropertyFile.locate(file, value) : value;
-                draft.entries.putIfAbsent(prefix + name, Entry.literal(prefix + name, located, entry.origin()));
+                draft.entries.putIfAbsent(prefix + name, entry.translated(prefix + name, located));
             }
         });
     }

@@ -87,7 +87,6 @@ class KafkaFilesTest {
                 "listener.name.sasl_ssl.sasl.unknown",
                 "create.topic.policy.class.name",
                 "metric.reporters",
-                "config.providers.file.class",
                 "confluent.authorizer.access.rule.providers"
             })
     void aSettingThatIsUnsafeToIgnoreIsRefusedWithoutItsValue(String name) {

@@ -20,13 +20,22 @@ import java.util.SortedMap;
 /** Words one property's value as DescribeConfigs does: what counts, where it comes from, what else was said. */
 final class ConfigDescriber {
     private final ConfigLayers layers;
+
+    /** The same layers without the secrets that config providers gave the file. */
+    private final ConfigLayers shown;
+
     private final SortedMap<String, String> derivedDefaults;
     private final boolean synonyms;
     private final boolean documentation;
 
-    ConfigDescriber(ConfigLayers layers, SortedMap<String, String> derivedDefaults, DescribeConfigsRequest request) {
+    ConfigDescriber(
+            ConfigLayers layers,
+            SortedMap<String, String> shownFile,
+            SortedMap<String, String> derivedDefaults,
+            DescribeConfigsRequest request) {
         this.derivedDefaults = derivedDefaults;
         this.layers = layers;
+        this.shown = new ConfigLayers(layers.broker(), layers.cluster(), shownFile);
         this.synonyms = request.includeSynonyms();
         this.documentation = request.includeDocumentation();
     }
@@ -56,7 +65,7 @@ final class ConfigDescriber {
 
     /** A property of this broker. */
     Config broker(Property<?> property) {
-        List<Setting> settings = new ArrayList<>(layers.settings(property));
+        List<Setting> settings = new ArrayList<>(shown.settings(property));
         String derived = derivedDefaults.get(property.name());
         if (derived != null) {
             settings.removeIf(setting -> setting.source() == ConfigSource.DEFAULT_CONFIG);

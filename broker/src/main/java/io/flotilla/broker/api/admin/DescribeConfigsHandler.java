@@ -67,7 +67,7 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         MetadataImage image = metadata.image();
         ConfigLayers layers =
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
-        ConfigDescriber describer = new ConfigDescriber(layers, derivedDefaults(image), request);
+        ConfigDescriber describer = new ConfigDescriber(layers, config.shown(), derivedDefaults(image), request);
         List<DescribeConfigsResponse.Resource> results = new ArrayList<>();
         Set<String> topics = new HashSet<>();
         Set<String> groups = new HashSet<>();

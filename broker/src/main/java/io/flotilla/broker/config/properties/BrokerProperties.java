@@ -5,6 +5,7 @@ import io.flotilla.broker.config.listeners.ListenerProperties;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.ConfigProviders;
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
@@ -63,6 +64,11 @@ public final class BrokerProperties {
                             + " broker is a cluster of its own.");
 
     private static final Section OPERATION = new Section();
+
+    public static final Property<String> CONFIG_PROVIDERS = OPERATION
+            .parsed(ConfigProviders.PROPERTY, ValueType.LIST, "names, comma-separated", text -> text)
+            .byDefault("")
+            .doc("The [providers](../operate/secrets.md) that values in this file may refer to, as in `${env:NAME}`.");
 
     public static final Property<HostPort> METRICS_LISTENER = OPERATION
             .parsed("metrics.listener", ValueType.STRING, "host:port", HostPort::parse)

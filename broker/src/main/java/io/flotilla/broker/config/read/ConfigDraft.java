@@ -68,7 +68,7 @@ public final class ConfigDraft {
 
     /** Words a problem with an entry, without recording it. */
     public static String describe(Entry entry, String what) {
-        return entry.origin() + ": " + entry.name() + ": " + what;
+        return entry.origin() + ": " + entry.name() + ": " + entry.redact(what);
     }
 
     public void problem(String what) {

@@ -177,7 +177,7 @@ public final class LibrdkafkaNames {
     private void rename(String name, String javaName, String value) {
         Entry entry = entries.remove(name);
         if (entry != null && !entry.value().isBlank()) {
-            entries.put(javaName, Entry.literal(name, value, entry.origin()));
+            entries.put(javaName, entry.translated(name, value));
         }
     }
 

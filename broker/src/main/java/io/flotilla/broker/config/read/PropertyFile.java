@@ -1,6 +1,7 @@
 package io.flotilla.broker.config.read;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -30,11 +32,30 @@ public final class PropertyFile {
      *
      * @param typed the value with its escapes, as it was typed
      * @param origin where it was written, for messages: {@code server.properties:12}
+     * @param unresolved the value with its references, which may be shown in its place; null unless {@link ConfigProviders} resolved it
      */
-    public record Entry(String name, String value, String typed, String origin, boolean inFile) {
+    public record Entry(String name, String value, String typed, String origin, boolean inFile, String unresolved) {
+        public Entry(String name, String value, String typed, String origin, boolean inFile) {
+            this(name, value, typed, origin, inFile, null);
+        }
+
         /** An entry without escapes, as from the command line. */
         public static Entry literal(String name, String value, String origin) {
             return new Entry(name, value, value, origin, false);
+        }
+
+        /** Returns an entry without escapes that takes the place of this one. */
+        public Entry translated(String newName, String newValue) {
+            return new Entry(newName, newValue, unresolved == null ? newValue : typed, origin, false, unresolved);
+        }
+
+        /** Returns a message with this entry's references in place of the value that they gave it. */
+        public String redact(String message) {
+            if (unresolved == null || value.isBlank()) {
+                return message;
+            }
+            String quoted = "(?i)(?<![\\w.])" + Pattern.quote(value.strip()) + "(?!\\w)";
+            return message.replaceAll(quoted, Matcher.quoteReplacement(unresolved));
         }
     }
 
@@ -56,6 +77,13 @@ public final class PropertyFile {
         Map<String, Entry> entries = new LinkedHashMap<>();
         parse(lines, file.toString()).forEach(entry -> entries.put(entry.name(), entry));
         return entries;
+    }
+
+    /** Returns the first bytes of a file that a properties file names. */
+    static byte[] readAtMost(Path file, int maxBytes) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(maxBytes);
+        }
     }
 
     /** Returns the path of a file that a properties file names: in the working directory, or else beside the properties file. */

@@ -18,12 +18,16 @@ import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import io.flotilla.wire.message.DescribeConfigsResponse.Synonym;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DescribeConfigsHandlerTest {
     private static final byte TOPIC = 2;
@@ -53,6 +57,36 @@ class DescribeConfigsHandlerTest {
             assertThat(config.configType()).isPositive();
             assertThat(config.documentation()).isNotEmpty();
         });
+    }
+
+    @Test
+    void showsReferencesAndResolvesNoneThatAClientSends(@TempDir Path dir) throws IOException {
+        Files.writeString(dir.resolve("secret"), "hunter2");
+        String reference = "${dir:" + dir + ":secret}";
+        AdminFixture resolving = new AdminFixture(Map.of(
+                "config.providers",
+                "dir",
+                "config.providers.dir.class",
+                "org.apache.kafka.common.config.provider.DirectoryConfigProvider",
+                "ssl.key.password",
+                reference,
+                "super.users",
+                "User:" + reference));
+        var alter = new IncrementalAlterConfigsHandler(resolving.leader, resolving.sources, resolving.loggers);
+        for (String key : List.of("config.providers", "config.providers.dir.class", "log.cleanup.policy")) {
+            var change = new IncrementalAlterConfigsRequest.Resource(
+                    BROKER, "0", List.of(new IncrementalAlterConfigsRequest.Config(key, (byte) 0, reference)));
+            var answer = resolving.ask(alter, 1, new IncrementalAlterConfigsRequest(List.of(change), false));
+            assertThat(answer.responses().get(0).errorMessage()).isNotEmpty().doesNotContain("hunter2");
+        }
+
+        DescribeConfigsResponse described = resolving.ask(
+                new DescribeConfigsHandler(resolving.config, resolving.metadata, resolving.loggers),
+                4,
+                new DescribeConfigsRequest(
+                        List.of(new DescribeConfigsRequest.Resource(BROKER, "0", null)), true, false));
+
+        assertThat(described.toString()).contains("User:" + reference).doesNotContain("hunter2");
     }
 
     @Test

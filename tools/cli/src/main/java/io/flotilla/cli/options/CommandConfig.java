@@ -1,6 +1,7 @@
 package io.flotilla.cli.options;
 
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.read.ConfigProviders;
 import io.flotilla.broker.config.read.JaasEntry;
 import io.flotilla.broker.config.read.JaasFile;
 import io.flotilla.broker.config.read.LibrdkafkaNames;
@@ -63,29 +64,54 @@ public final class CommandConfig {
     /** For messages: the names in the file of the properties that were translated. */
     private final Map<String, String> writtenNames = new TreeMap<>();
 
+    /** The entries whose values came from config providers, and so stay out of messages. */
+    private final List<PropertyFile.Entry> resolved = new ArrayList<>();
+
     /** These only cause warnings: Java's name counts, as it does for Kafka's tools. */
     private final List<String> contradictions = new ArrayList<>();
 
     /** Kept, so that all clients of a command share one token. */
     private volatile @Nullable RenewingToken tokens;
 
-    /** Reads the file as Kafka's tools do: in ISO 8859-1, and without spaces around values. */
+    /** Reads the file as Kafka's tools do: in ISO 8859-1, without spaces around values, and with its config providers. */
     public CommandConfig(Path file) {
         this(file, null);
     }
 
     CommandConfig(Path file, @Nullable String profile) {
+        this(file, profile, resolve(entries(file)));
+    }
+
+    private CommandConfig(Path file, @Nullable String profile, Map<String, PropertyFile.Entry> entries) {
         this.file = file;
         this.profile = profile;
-        LibrdkafkaNames.translate(entries(file), contradictions::add).forEach((name, entry) -> {
+        LibrdkafkaNames.translate(entries, contradictions::add).forEach((name, entry) -> {
             properties.put(name, entry.value().strip());
+            if (entry.unresolved() != null) {
+                resolved.add(entry);
+            }
             if (!name.equals(entry.name())) {
                 writtenNames.put(name, entry.name());
             }
         });
     }
 
-    /** Returns a file's entries under the names that it uses. */
+    /** Returns what {@link #properties} would, but with references to config providers as they are written. */
+    public static Map<String, String> unresolvedProperties(Path file) {
+        return new CommandConfig(file, null, entries(file)).properties();
+    }
+
+    private static Map<String, PropertyFile.Entry> resolve(Map<String, PropertyFile.Entry> entries) {
+        List<String> problems = new ArrayList<>();
+        Map<String, PropertyFile.Entry> resolved =
+                ConfigProviders.resolveClient(entries, System.getenv(), problems::add);
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
+        }
+        return resolved;
+    }
+
+    /** Returns a file's entries under the names that it uses, with their references unresolved. */
     public static Map<String, PropertyFile.Entry> entries(Path file) {
         try {
             return PropertyFile.readClient(file);
@@ -321,6 +347,9 @@ public final class CommandConfig {
 
     private ConfigException problem(String what) {
         String message = what;
+        for (PropertyFile.Entry entry : resolved) {
+            message = entry.redact(message);
+        }
         for (Map.Entry<String, String> name : writtenNames.entrySet()) {
             message = message.replace(name.getKey(), name.getValue());
         }

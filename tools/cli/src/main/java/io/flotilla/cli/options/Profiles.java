@@ -146,7 +146,7 @@ public final class Profiles {
         return dir().resolve(name + SUFFIX);
     }
 
-    private void requireExists(String name) {
+    public void requireExists(String name) {
         if (!exists(name)) {
             throw problem("there is no profile " + name + "; `flotilla profile list` shows all profiles");
         }

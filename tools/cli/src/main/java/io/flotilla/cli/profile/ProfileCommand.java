@@ -12,6 +12,7 @@ import io.flotilla.cli.output.Listing;
 import io.flotilla.client.connection.KafkaClient;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -94,7 +95,7 @@ public final class ProfileCommand implements Runnable {
         Profiles profiles = profiles();
         Listing listing = new Listing("profile", "current", "bootstrap", "registry");
         for (String name : profiles.names()) {
-            Map<String, String> shown = withoutSecrets(new CommandConfig(profiles.file(name)));
+            Map<String, String> shown = withoutSecrets(profiles.file(name));
             boolean current = name.equals(profiles.current());
             listing.row(
                     name,
@@ -111,7 +112,8 @@ public final class ProfileCommand implements Runnable {
             @Option(names = "--json", description = Json.HELP) boolean json) {
         Profiles profiles = profiles();
         String chosen = orCurrent(name);
-        Map<String, String> shown = withoutSecrets(profiles.read(chosen));
+        profiles.requireExists(chosen);
+        Map<String, String> shown = withoutSecrets(profiles.file(chosen));
         if (json) {
             out().println(Json.of(Json.object("profile", chosen, "file", profiles.file(chosen), "properties", shown)));
             return;
@@ -128,10 +130,10 @@ public final class ProfileCommand implements Runnable {
         out().println("Deleted profile " + name + (selected ? "; no profile is selected now" : ""));
     }
 
-    private static Map<String, String> withoutSecrets(CommandConfig profile) {
+    private static Map<String, String> withoutSecrets(Path file) {
         Map<String, String> shown = new TreeMap<>();
         // A URL may start with a user and a password.
-        profile.properties()
+        CommandConfig.unresolvedProperties(file)
                 .forEach((name, value) -> shown.put(
                         name,
                         PUBLIC.matcher(name).matches() || OAuthProperties.isPublic(name)

@@ -1,5 +1,6 @@
 package io.flotilla.cli.profile;
 
+import io.flotilla.broker.config.read.ConfigProviders;
 import io.flotilla.broker.config.read.LibrdkafkaNames;
 import io.flotilla.broker.config.read.PropertyFile.Entry;
 import io.flotilla.cli.local.Relocation;
@@ -127,9 +128,10 @@ final class ProfileCreateCommand implements Callable<Integer> {
             properties.put(CommandConfig.REGISTRY, registry);
         }
         // Commands use the profile from any directory.
-        properties.replaceAll((key, value) -> key.endsWith(".location") && !value.isEmpty()
-                ? Path.of(value).toAbsolutePath().toString()
-                : value);
+        properties.replaceAll(
+                (key, value) -> key.endsWith(".location") && !value.isEmpty() && !ConfigProviders.hasReference(value)
+                        ? Path.of(value).toAbsolutePath().toString()
+                        : value);
         return properties;
     }
 
@@ -143,11 +145,16 @@ final class ProfileCreateCommand implements Callable<Integer> {
         String address = properties.getOrDefault(CommandConfig.BOOTSTRAP, "");
         usage.require(!address.isEmpty(), "Name the cluster's brokers with --bootstrap HOST:PORT.");
         try {
-            KafkaClient.parseAddresses(
-                    address,
-                    !properties.getOrDefault("security.protocol", "PLAINTEXT").equalsIgnoreCase("PLAINTEXT"));
+            // A profile keeps its references, and each command resolves them.
+            if (!ConfigProviders.hasReference(address)) {
+                KafkaClient.parseAddresses(
+                        address,
+                        !properties
+                                .getOrDefault("security.protocol", "PLAINTEXT")
+                                .equalsIgnoreCase("PLAINTEXT"));
+            }
             String urls = properties.getOrDefault(CommandConfig.REGISTRY, "");
-            if (!urls.isEmpty()) {
+            if (!urls.isEmpty() && !ConfigProviders.hasReference(urls)) {
                 RegistryUrls.parse(urls);
             }
         } catch (IllegalArgumentException e) {
