@@ -32,6 +32,8 @@ x-properties: &properties
   # Docker cannot publish a port that listens on the container's own loopback.
   FLOTILLA_CONSOLE_LISTENER: 0.0.0.0:9744
   FLOTILLA_CONSOLE_ALLOW_UNAUTHENTICATED_REMOTE_ACCESS: "true"
+  # Set it in your environment once you add logins or ACLs. Prometheus gets it too.
+  FLOTILLA_METRICS_TOKEN:
 
 services:
   broker-1:
@@ -75,6 +77,11 @@ services:
     ports:
       - 127.0.0.1:${FLOTILLA_PROMETHEUS_PORT:-9090}:9090
     volumes: ["./prometheus:/etc/prometheus:ro"]
+    configs: [{source: metrics-token, target: /etc/flotilla-metrics-token}]
+
+configs:
+  metrics-token:
+    content: ${FLOTILLA_METRICS_TOKEN:-none}
 
 volumes:
   broker-1:

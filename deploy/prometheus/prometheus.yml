@@ -7,5 +7,7 @@ rule_files: [alerts.yml]
 
 scrape_configs:
   - job_name: flotilla
+    authorization:
+      credentials_file: /etc/flotilla-metrics-token
     static_configs:
       - targets: ["broker-1:9644", "broker-2:9644", "broker-3:9644"]

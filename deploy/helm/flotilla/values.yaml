@@ -147,6 +147,13 @@ tieredStorage:
   # For file:///DIR: a ReadWriteMany claim, which every broker mounts at DIR.
   claimName: ""
 
+# Metrics name topics and groups. With logins or ACLs, scrapes fail until you set one of these.
+metrics:
+  # Key token: 16 or more random characters, which Prometheus must send. The ServiceMonitor does.
+  secretName: ""
+  # Whether anyone who reaches port 9644 may read the metrics.
+  public: false
+
 # Needs the Prometheus Operator.
 serviceMonitor:
   enabled: false

@@ -4,9 +4,10 @@
 set -euo pipefail
 
 ask() {
-  local status=
+  # Without the token, a broker that has one does not say why it is not ready.
+  local status= token=${FLOTILLA_METRICS_TOKEN:-}
   {
-    printf 'GET /health/ready HTTP/1.0\r\n\r\n' >&3
+    printf 'GET /health/ready HTTP/1.0\r\nAuthorization: Bearer %s\r\n\r\n' "${token//[[:space:]]/}" >&3
     read -r _ status _ <&3
     [[ $status == 200 ]] || sed '1,/^\r$/d' <&3
   } 3<>"/dev/tcp/$1/9644"

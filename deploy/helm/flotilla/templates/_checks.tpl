@@ -4,6 +4,7 @@
 {{- include "flotilla.checkMemory" . }}
 {{- include "flotilla.checkProperties" . }}
 {{- include "flotilla.checkListeners" . }}
+{{- include "flotilla.checkMetrics" . }}
 {{- include "flotilla.checkTieredStorage" . }}
 {{- include "flotilla.checkUpgrade" . }}
 {{- end }}
@@ -42,7 +43,7 @@
 {{- end }}
 
 {{- define "flotilla.checkProperties" -}}
-{{- $owned := list "node.id" "broker.id" "advertised.listeners" "log.dir" }}
+{{- $owned := list "node.id" "broker.id" "advertised.listeners" "log.dir" "metrics.public" }}
 {{- if ne .Values.rack.source "none" }}
   {{- $owned = append $owned "broker.rack" }}
 {{- end }}
@@ -54,7 +55,7 @@
     {{- fail (printf "properties.%s must be a number, a boolean or one line of text. With --set, escape the dots of a name: --set 'properties.num\\.partitions=3'." $name) }}
   {{- else if has $name $owned }}
     {{- fail (printf "The chart sets %s from its other values. Remove it from properties." $name) }}
-  {{- else if regexMatch "(password|secret|secret\\.alternate|jaas\\.config|initial\\.users|user\\.info|auth\\.token|keystore\\.key|^iceberg\\.catalog\\..*(credential|token|[kK]ey|[aA]uthorization))$" $name }}
+  {{- else if regexMatch "(password|secret|secret\\.alternate|jaas\\.config|initial\\.users|user\\.info|auth\\.token|metrics\\.token|keystore\\.key|^iceberg\\.catalog\\..*(credential|token|[kK]ey|[aA]uthorization))$" $name }}
     {{- fail (printf "%s is a secret, and properties go into a ConfigMap. Put it in a Secret, and add FLOTILLA_%s with a secretKeyRef to extraEnv." $name ($name | replace "_" "__" | replace "-" "___" | replace "." "_" | upper)) }}
   {{- end }}
 {{- end }}
@@ -62,6 +63,19 @@
 {{- $needed := add (div $handOverMs 1000) 25 }}
 {{- if lt (int64 .Values.terminationGracePeriodSeconds) $needed }}
   {{- fail (printf "terminationGracePeriodSeconds is %v, too short to hand over leaderships (controlled.shutdown.timeout.ms) and sync the logs. Set it to %d or more." .Values.terminationGracePeriodSeconds $needed) }}
+{{- end }}
+{{- end }}
+
+{{- define "flotilla.checkMetrics" -}}
+{{- $metrics := .Values.metrics | default dict }}
+{{- $restricted := or .Values.auth.secretName (get .Values.properties "authorizer.class.name") }}
+{{- range $name, $value := .Values.properties }}
+  {{- $restricted = or $restricted (and (hasSuffix "ssl.client.auth" $name) (eq (toString $value) "required")) }}
+{{- end }}
+{{- if and $metrics.secretName $metrics.public }}
+  {{- fail "metrics.public contradicts metrics.secretName. Remove one of them." }}
+{{- else if and .Values.serviceMonitor.enabled $restricted (not (or $metrics.secretName $metrics.public)) }}
+  {{- fail "Brokers with logins or ACLs would refuse the ServiceMonitor's scrapes. Create a Secret whose key `token` holds 16 or more random characters, and set metrics.secretName; or set metrics.public=true." }}
 {{- end }}
 {{- end }}
 

@@ -8,6 +8,9 @@ listener.security.protocol.map=INTERNAL:{{ include "flotilla.internalProtocol" .
 {{- if $adminPort }},ADMIN:{{ include "flotilla.defaultProtocol" . }}{{ end }}
 inter.broker.listener.name=INTERNAL
 metrics.listener=0.0.0.0:9644
+{{- if (.Values.metrics).public }}
+metrics.public=true
+{{- end }}
 log.dirs=/var/lib/flotilla/data
 {{- if .Values.tls.secretName }}
 ssl.keystore.location=/mnt/flotilla/tls/tls.crt

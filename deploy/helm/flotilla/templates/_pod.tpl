@@ -165,6 +165,10 @@ affinity:
 - name: FLOTILLA_INTER_BROKER_SECRET_ALTERNATE
   valueFrom: {secretKeyRef: {name: {{ quote . }}, key: alternate, optional: true}}
 {{- end }}
+{{- with (.Values.metrics).secretName }}
+- name: FLOTILLA_METRICS_TOKEN
+  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: token}}
+{{- end }}
 {{- if .Values.auth.secretName }}
 - name: ADMIN_USER
   value: {{ .Values.auth.admin | quote }}

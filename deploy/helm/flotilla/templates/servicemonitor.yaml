@@ -15,6 +15,10 @@ spec:
     - port: metrics
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
+      {{- with (.Values.metrics).secretName }}
+      authorization:
+        credentials: {name: {{ quote . }}, key: token}
+      {{- end }}
       relabelings:
         # The alert rules expect one job for each cluster, with a name that starts with "flotilla".
         - action: replace

@@ -117,6 +117,7 @@ public final class ConfigReader {
         refuseIfAnyProblem();
         Optional<Listeners> listeners = ListenerResolver.resolve(draft);
         MirrorLinkProperties.check(draft);
+        BrokerProperties.checkMetricsAccess(draft);
         checkClusterSettings();
         DependentLimits.reconcile(draft);
         BrokerProperties.deriveDefaultFactor(draft);

@@ -15,22 +15,24 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Shows metrics and health over HTTP: {@code /metrics} in the Prometheus text format, {@code /health/live} which answers as
  * long as the process does, and {@code /health/ready} with status 503 and one line per reason while the broker is not ready.
+ * A request that {@link MetricsAccess} refuses gets no metrics, and the health status without its reasons, which name topics.
  */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
     private static final Logger PAGE_LOG = LoggerFactory.getLogger("io.flotilla.broker.http.HttpConnection");
     private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
     private static final int UNAVAILABLE = 503;
     private static final long REFRESH_WAIT_MS = 50;
 
@@ -53,7 +55,13 @@ public final class MetricsServer implements AutoCloseable {
             TIMEOUT_MS,
             Response::text);
 
-    private final Map<String, Callable<Response>> pages = new TreeMap<>();
+    private interface Page {
+        /** Takes the reason why the reader may see no names, or null if it may. */
+        Response render(@Nullable String refusal) throws IOException;
+    }
+
+    private final Map<String, Page> pages = new TreeMap<>();
+    private final MetricsAccess access;
     private final HttpServer server;
 
     /**
@@ -62,10 +70,12 @@ public final class MetricsServer implements AutoCloseable {
      * @param address port 0 takes any free port, see {@link #address}
      * @throws IOException when the address cannot be bound; the message names it
      */
-    public MetricsServer(InetSocketAddress address, Metrics metrics, Health health) throws IOException {
-        pages.put("/metrics", () -> metricsPage(metrics));
-        pages.put("/health/live", () -> Response.text(OK, "alive\n"));
-        pages.put("/health/ready", () -> readyPage(health));
+    public MetricsServer(InetSocketAddress address, MetricsAccess access, Metrics metrics, Health health)
+            throws IOException {
+        this.access = access;
+        pages.put("/metrics", refusal -> refusal == null ? metricsPage(metrics) : unauthorized(refusal));
+        pages.put("/health/live", refusal -> Response.text(OK, "alive\n"));
+        pages.put("/health/ready", refusal -> readyPage(health, refusal));
         try {
             server = new HttpServer(
                     address, null, null, OPTIONS, request -> CompletableFuture.completedFuture(respond(request)));
@@ -95,7 +105,7 @@ public final class MetricsServer implements AutoCloseable {
         } catch (URISyntaxException e) {
             return Response.text(400, "malformed or oversized request\n");
         }
-        Callable<Response> page = pages.get(path);
+        Page page = pages.get(path);
         if (page == null) {
             return Response.text(404, "no such page; there are " + String.join(", ", pages.keySet()) + "\n");
         }
@@ -103,11 +113,16 @@ public final class MetricsServer implements AutoCloseable {
             return Response.text(405, "only GET and HEAD are allowed\n");
         }
         try {
-            return page.call();
+            return page.render(access.refusal(request.header("authorization")));
         } catch (Exception e) {
             PAGE_LOG.error("Failed to render {}", path, e);
             return Response.text(500, "failed to render the page; see the broker's log\n");
         }
+    }
+
+    /** Fails the whole scrape, because a page without some series would silence their alerts. */
+    private static Response unauthorized(String refusal) {
+        return Response.text(UNAUTHORIZED, refusal + "\n").with("www-authenticate", "Bearer");
     }
 
     private static Response metricsPage(Metrics metrics) throws IOException {
@@ -127,10 +142,13 @@ public final class MetricsServer implements AutoCloseable {
         }
     }
 
-    private static Response readyPage(Health health) {
+    private static Response readyPage(Health health, @Nullable String refusal) {
         List<String> problems = health.problems();
-        return problems.isEmpty()
-                ? Response.text(OK, "ready\n")
-                : Response.text(UNAVAILABLE, String.join("\n", problems) + "\n");
+        if (problems.isEmpty()) {
+            return Response.text(OK, "ready\n");
+        }
+        String reasons =
+                refusal == null ? String.join("\n", problems) : "not ready; the reasons are hidden: " + refusal;
+        return Response.text(UNAVAILABLE, reasons + "\n");
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.metrics.Health;
 import io.flotilla.broker.metrics.Metrics;
 import java.io.IOException;
@@ -20,13 +21,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MetricsServerTest {
+    private static final String TOKEN = "made-up-token-0123456789";
+
     private final Metrics metrics = new Metrics();
     private final Health health = new Health();
+    private volatile MetricsAccess access = MetricsAccess.PUBLIC;
     private MetricsServer server;
 
     @BeforeEach
     void start() throws IOException {
-        server = new MetricsServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), metrics, health);
+        server = new MetricsServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                authorization -> access.refusal(authorization),
+                metrics,
+                health);
     }
 
     @AfterEach
@@ -35,9 +43,14 @@ class MetricsServerTest {
     }
 
     private HttpResponse<String> request(String method, String path) throws Exception {
+        return request(method, path, "");
+    }
+
+    private HttpResponse<String> request(String method, String path, String authorization) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .method(method, HttpRequest.BodyPublishers.noBody())
+                .header(authorization.isEmpty() ? "X-Unused" : "Authorization", authorization)
                 .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
@@ -85,6 +98,34 @@ class MetricsServerTest {
     }
 
     @Test
+    void onlyTheWholeTokenOpensTheMetrics() throws Exception {
+        access = MetricsAccess.withToken(new Secret(TOKEN));
+        for (String wrong :
+                new String[] {"", "Bearer", TOKEN, "Basic " + TOKEN, "Bearer made-up", "Bearer " + TOKEN + "0"}) {
+            HttpResponse<String> refused = request("GET", "/metrics", wrong);
+            assertThat(refused.statusCode()).as(wrong).isEqualTo(401);
+            assertThat(refused.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
+            assertThat(refused.body()).contains("metrics.token").doesNotContain("flotilla_", TOKEN);
+        }
+        assertThat(request("GET", "/%6detrics?x").statusCode()).isEqualTo(401);
+        assertThat(request("GET", "/metrics", "Bearer " + TOKEN).body()).contains("flotilla_connections");
+        assertThat(request("GET", "/metrics", "bearer " + TOKEN).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void probesNeedNoTokenButTheReasonsDo() throws Exception {
+        access = MetricsAccess.withToken(new Secret(TOKEN));
+        assertThat(request("GET", "/health/live").statusCode()).isEqualTo(200);
+        assertThat(request("GET", "/health/ready").statusCode()).isEqualTo(200);
+
+        health.require("replicas", () -> "replicas are out of sync: payroll-0");
+        HttpResponse<String> probe = request("GET", "/health/ready");
+        assertThat(probe.statusCode()).isEqualTo(503);
+        assertThat(probe.body()).contains("metrics.token").doesNotContain("payroll");
+        assertThat(request("GET", "/health/ready", "Bearer " + TOKEN).body()).contains("payroll-0");
+    }
+
+    @Test
     void aliveIsAliveEvenWhenNotReady() throws Exception {
         health.require("anything", () -> "missing");
         assertThat(request("GET", "/health/live").statusCode()).isEqualTo(200);
@@ -113,7 +154,7 @@ class MetricsServerTest {
 
     @Test
     void anAddressInUseIsNamedInTheError() {
-        assertThatThrownBy(() -> new MetricsServer(server.address(), metrics, health))
+        assertThatThrownBy(() -> new MetricsServer(server.address(), access, metrics, health))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(String.valueOf(server.address().getPort()));
     }

@@ -55,7 +55,7 @@ final class MonitoringTest {
         assertThat(find("(?<=alertname=\")\\w+", RULES.resolveSibling("alerts.test.yml")).stream()
                         .distinct())
                 .isEqualTo(alerts);
-        assertThat(find("(?<=\\| `)Flotilla\\w+", Path.of("../docs/reference/metrics.md")))
+        assertThat(find("(?<=\\| `)Flotilla\\w+", Path.of("../docs/reference/alerts.md")))
                 .isEqualTo(alerts);
     }
 

@@ -32,8 +32,9 @@ final class ComposeTest {
     @Test
     void promtoolAcceptsTheScrapeConfiguration() {
         assumeTrue(Command.of("promtool", "--version").works(), "promtool is not installed");
-        Command check = Command.of("promtool", "check", "config", "../deploy/prometheus/prometheus.yml");
-        assertThat(check.run().orFail().output()).contains("alerts.yml");
+        Command check =
+                Command.of("promtool", "check", "config", "--syntax-only", "../deploy/prometheus/prometheus.yml");
+        assertThat(check.run().orFail().output()).contains("SUCCESS");
     }
 
     @Test

@@ -26,6 +26,7 @@ class ChartListenersTest {
             strings = {
                 "",
                 ChartTest.EVERYTHING,
+                "serviceMonitor: {enabled: true, labels: {release: prometheus}}",
                 "external: {enabled: true, type: NodePort, allowInsecure: true, trafficPolicy: Local}",
                 "{interBroker: {secretName: brokers}, auth: {secretName: users, acls: false}, console: {enabled: true}}",
                 """
@@ -35,7 +36,9 @@ class ChartListenersTest {
         properties: {ssl.client.auth: required, listener.name.external.ssl.client.auth: requested}
         """
             })
-    void releasedValuesRenderTheSameObjects(String values) throws IOException {
+    void releasedValuesRenderTheSameObjects(String todaysValues) throws IOException {
+        // With logins, a ServiceMonitor needs a token, which that release lacks.
+        String values = todaysValues.replaceFirst("metrics: .*\nserviceMonitor: .*\n", "");
         Chart released = new Chart(Chart.at(RELEASE_0_4_0), chart.kubernetesVersion());
         // These two change labels and checksums, whatever the values are.
         update(released.directory(), "Chart.yaml", "scripts");
@@ -155,6 +158,9 @@ class ChartListenersTest {
             {external: {trustedProxies: [10.0.0.0/8]}, networkPolicy: {enabled: true}} | could claim any client
             networkPolicy: {internal: [{podSelector: {app: shop}}]}        | podSelector
             {networkPolicy: {enabled: true}, serviceMonitor: {enabled: true}} | Add Prometheus
+            serviceMonitor: {enabled: true}                                | set metrics.secretName
+            metrics: {secretName: scrapes, public: true}                   | contradicts
+            properties: {metrics.token: made-up-token-0123456789}          | is a secret
             {external: {protocol: SSL, allowInsecure: true}, auth: {anonymous: superUser}} | all rights to outside clients
             {external: {protocol: SSL}, properties: {ssl.client.auth: required, listener.name.external.ssl.client.auth: none}} | without a login
             """)

@@ -25,6 +25,7 @@ class ChartTest {
             console: {enabled: true, allowedHosts: [console.test]}
             schemaRegistry: {enabled: true}
             tieredStorage: {url: "s3://bucket/prefix", region: eu-west-1, endpoint: "https://s3.test", secretName: s3}
+            metrics: {secretName: scrapes}
             serviceMonitor: {enabled: true, labels: {release: prometheus}}
             serviceAccount: {annotations: {role: brokers}}
             image: {tag: "1.0", pullSecrets: [registry]}
@@ -214,6 +215,18 @@ class ChartTest {
                 .satisfies(service -> assertThat(service.at("/spec/ports").findValues("name"))
                         .contains(monitor.at("/endpoints/0/port")));
         assertThat(monitor.findValuesAsText("replacement")).containsExactly("flotilla/streams/flotilla");
+    }
+
+    @Test
+    void prometheusAndTheBrokersReadTheSameToken() throws IOException {
+        Manifest manifest = chart.render(EVERYTHING);
+        JsonNode sent = manifest.get("ServiceMonitor", "flotilla").at("/spec/endpoints/0/authorization/credentials");
+
+        assertThat(sent.path("name").asText()).isEqualTo("scrapes");
+        assertThat(manifest.get("StatefulSet", "flotilla").at("/spec/template/spec/containers/0/env"))
+                .filteredOn(variable -> variable.get("name").asText().equals("FLOTILLA_METRICS_TOKEN"))
+                .extracting(variable -> variable.at("/valueFrom/secretKeyRef"))
+                .containsExactly(sent);
     }
 
     @ParameterizedTest

@@ -53,6 +53,8 @@ class OperatorCommandsTest extends CommandFixture {
                     "PLAINTEXT://" + addresses.get(id - 1),
                     "metrics.listener",
                     FreePorts.address(),
+                    "metrics.token",
+                    SECRET,
                     "inter.broker.secret",
                     SECRET,
                     "log.dirs",
@@ -159,7 +161,9 @@ class OperatorCommandsTest extends CommandFixture {
         Path log = Files.writeString(dir.resolve("flotilla.log"), "a line\n");
 
         prints(2, "debug bundle --out " + file + " --log " + dir, "is no file");
-        prints(0, "debug bundle --out " + file + " --log " + log, "Wrote " + file);
+        prints(0, "debug bundle --out " + dir.resolve("without.zip"), "--metrics-token-file");
+        Path token = Files.writeString(dir.resolve("token"), SECRET + "\n");
+        prints(0, "debug bundle --out " + file + " --log " + log + " --metrics-token-file " + token, "Wrote " + file);
         prints(2, "debug bundle --out " + file, "exists");
 
         Map<String, String> parts = new TreeMap<>();

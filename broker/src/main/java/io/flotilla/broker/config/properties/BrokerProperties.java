@@ -8,6 +8,7 @@ import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.ConfigProviders;
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.format.FormatGate;
@@ -74,6 +75,20 @@ public final class BrokerProperties {
             .parsed("metrics.listener", ValueType.STRING, "host:port", HostPort::parse)
             .byDefault("127.0.0.1:9644")
             .doc("Where metrics (`/metrics`) and health (`/health/live`, `/health/ready`) are served over HTTP.");
+
+    public static final Property<Secret> METRICS_TOKEN = OPERATION
+            .parsed("metrics.token", ValueType.PASSWORD, "16 characters or more", BrokerProperties::bearerToken)
+            .emptyIsUnset()
+            .doc(
+                    "The [bearer token](metrics.md#access) that a scrape must send. With logins or ACLs, a `metrics.listener` beyond"
+                            + " loopback needs this or `metrics.public`.");
+
+    public static final Property<Boolean> METRICS_PUBLIC = OPERATION
+            .bool("metrics.public")
+            .byDefault("false")
+            .doc(
+                    "Whether anyone who reaches `metrics.listener` may read the metrics, which name topics and groups, although"
+                            + " clients need a login or ACLs.");
 
     public static final Property<String> BROKER_RACK = OPERATION
             .text("broker.rack")
@@ -434,5 +449,20 @@ public final class BrokerProperties {
             }
         }
         return Collections.unmodifiableSortedMap(byName);
+    }
+
+    /** Reports a metrics port that is both public and behind a token. */
+    public static void checkMetricsAccess(ConfigDraft draft) {
+        if (draft.get(METRICS_TOKEN) != null && draft.get(METRICS_PUBLIC)) {
+            draft.problem(METRICS_PUBLIC, "contradicts " + METRICS_TOKEN + "; remove one of them");
+        }
+    }
+
+    private static Secret bearerToken(String text) {
+        if (!text.matches("\\p{Graph}{16,}")) {
+            throw new IllegalArgumentException(
+                    "must have 16 or more ASCII characters and no spaces; create one with: openssl rand -hex 20");
+        }
+        return new Secret(text);
     }
 }

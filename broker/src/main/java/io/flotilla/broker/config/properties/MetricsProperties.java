@@ -24,7 +24,7 @@ public final class MetricsProperties {
             .range(0, 10_000)
             .byDefault("0")
             .doc("How many users get metrics of their bytes in and out. Further users share an empty `user` label."
-                    + " 0 turns these metrics off, because `/metrics` has no login.");
+                    + " 0 turns these metrics off, because `/metrics` has no ACLs.");
 
     public static final Property<Integer> TELEMETRY_MAX_BYTES = SECTION.integer("telemetry.max.bytes")
             .range(1, Integer.MAX_VALUE)

@@ -15,8 +15,8 @@ import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.RecordComponent;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,10 +39,12 @@ final class DebugBundle implements AutoCloseable {
     private static final int HTTP_TIMEOUT_MS = 3_000;
 
     private final ZipOutputStream zip;
+    private final @Nullable String metricsToken;
     private final Consumer<String> onLeftOut;
     private final List<String> leftOut = new ArrayList<>();
 
-    DebugBundle(Path file, Consumer<String> onLeftOut) throws IOException {
+    DebugBundle(Path file, @Nullable String metricsToken, Consumer<String> onLeftOut) throws IOException {
+        this.metricsToken = metricsToken;
         this.zip = new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW));
         this.onLeftOut = onLeftOut;
     }
@@ -96,11 +98,18 @@ final class DebugBundle implements AutoCloseable {
         }
     }
 
-    private static byte[] scrape(HostPort address) throws IOException {
-        URLConnection http =
+    private byte[] scrape(HostPort address) throws IOException {
+        HttpURLConnection http = (HttpURLConnection)
                 URI.create("http://" + address + "/metrics").toURL().openConnection();
         http.setConnectTimeout(HTTP_TIMEOUT_MS);
         http.setReadTimeout(HTTP_TIMEOUT_MS);
+        http.setInstanceFollowRedirects(false);
+        if (metricsToken != null) {
+            http.setRequestProperty("Authorization", "Bearer " + metricsToken);
+        }
+        if (http.getResponseCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
+            throw new IOException("give the broker's metrics.token with --metrics-token-file");
+        }
         try (InputStream in = http.getInputStream()) {
             return in.readNBytes(MAX_PART_BYTES);
         }

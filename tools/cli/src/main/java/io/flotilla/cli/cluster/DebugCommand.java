@@ -56,7 +56,13 @@ public final class DebugCommand implements Runnable {
                             paramLabel = "FILE",
                             description = "Add the last 16 MiB of a broker's log. Repeatable.")
                     @Nullable
-                    List<Path> logs)
+                    List<Path> logs,
+            @Option(
+                            names = "--metrics-token-file",
+                            paramLabel = "FILE",
+                            description = "A file that holds the brokers' metrics.token.")
+                    @Nullable
+                    Path tokenFile)
             throws IOException {
         Usage usage = Usage.of(spec, "bundle");
         Path file = out == null ? Path.of("flotilla-debug-" + STAMP.format(Instant.now()) + ".zip") : out;
@@ -67,9 +73,14 @@ public final class DebugCommand implements Runnable {
                     Files.isRegularFile(log) && Files.isReadable(log),
                     "--log: " + log + " is no file that can be read.");
         }
+        String token = tokenFile == null ? null : Files.readString(tokenFile).strip();
+        usage.require(
+                token == null || token.matches("\\p{Graph}+"),
+                "--metrics-token-file: " + tokenFile + " must hold only the token.");
         PrintWriter err = spec.commandLine().getErr();
         try (KafkaClient client = cluster.connect();
-                DebugBundle bundle = new DebugBundle(file, problem -> err.println("flotilla: left out " + problem))) {
+                DebugBundle bundle =
+                        new DebugBundle(file, token, problem -> err.println("flotilla: left out " + problem))) {
             bundle.addCluster(client);
             for (int i = 0; i < logFiles.size(); i++) {
                 bundle.addLog("logs/" + (i + 1) + "-" + logFiles.get(i).getFileName(), logFiles.get(i));
