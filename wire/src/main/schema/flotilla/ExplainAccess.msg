@@ -8,6 +8,7 @@ request
   operation        int8
   resourceType     int8
   resourceName     string? = null   # null asks for no decision, and needs no right
+  groupsUnknown    bool tag 0       # the named user has a token without the groups claim
 
 response
   errorCode        int16
@@ -23,3 +24,4 @@ response
   aclPatternType   int8
   aclHost          string
   aclOperation     int8
+  groupsUnknown    bool tag 0       # every group's denial applies

@@ -62,6 +62,7 @@ request
   principal      string?  = null tag 0   # who sent it; null from brokers that know only anonymous clients
   groups         []string tag 1          # the principal's. They count since format version 5
   onBehalf       bool tag 2              # the broker made this request for the client, and has authorized and audited it
+  groupsUnknown  bool tag 3              # the principal's token lists no groups. Releases up to 0.8.0 skip this
 
 response
   errorCode  int16           # NOT_CONTROLLER: not answered, ask another broker

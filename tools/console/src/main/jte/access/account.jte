@@ -9,6 +9,9 @@
     @if(model.groupsProblem() != null && !model.groups().isEmpty())
       <p class="notice warn">Your groups do not count yet: ${model.groupsProblem()}.</p>
     @endif
+    @if(model.groupsUnknown())
+      <p class="notice">Brokers read no groups from your token, so the denials of every group apply to you.</p>
+    @endif
     <section class="card narrow">
       @if(model.groups().isEmpty())
         @template.ui.empty(title = "No groups", content = @`Groups come from the token of a single sign-on, if the brokers are set to read them.`)

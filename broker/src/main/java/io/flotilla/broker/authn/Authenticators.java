@@ -1,5 +1,6 @@
 package io.flotilla.broker.authn;
 
+import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.read.JaasEntry;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Authenticators {
     private static final int NONCE_BYTES = 18;
 
+    private final BrokerConfig config;
     private final Supplier<Optional<ScramUsers>> users;
     private final Supplier<Acls> acls;
     private final LoginEvents events;
@@ -37,12 +39,14 @@ public final class Authenticators {
 
     /** Takes the cluster's users, which are absent until this broker has loaded them, and its ACLs. Any thread asks for both. */
     public Authenticators(
+            BrokerConfig config,
             Supplier<Optional<ScramUsers>> users,
             Supplier<Acls> acls,
             LoginEvents events,
             Scheduler scheduler,
             Clock clock,
             RandomSource random) {
+        this.config = config;
         this.users = users;
         this.acls = acls;
         this.events = events;
@@ -138,6 +142,7 @@ public final class Authenticators {
                 clock);
         issuers.add(keys);
         keys.start();
-        return new BearerExchange(new TokenValidator(settings, acls, clock), keys, workers);
+        return new BearerExchange(
+                new TokenValidator(settings, acls, new SuperUserNames(config, settings, users), clock), keys, workers);
     }
 }

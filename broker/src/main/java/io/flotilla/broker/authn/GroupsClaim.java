@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a user's groups from a verified token. Unless it can read all of them, it refuses the login, because a user without one of their
- * groups would escape its denials. Thread-safe.
+ * Reads a user's groups from a verified token. A user without one of their groups would escape its denials, so a claim that is only
+ * partly readable refuses the login, and a missing one gives {@link Groups#UNKNOWN}. Thread-safe.
  */
 final class GroupsClaim {
     static final int MAX_GROUPS = 500;
@@ -25,15 +25,15 @@ final class GroupsClaim {
     private final List<String> path;
 
     private final boolean required;
-    private final SkippedDenials skipped;
+    private final MissingClaims missing;
 
     /**
      * @param name a top-level name, a JSON pointer (RFC 6901) through objects, or null to read no groups
      * @param required whether a token without the claim is refused, instead of reported
      */
-    GroupsClaim(@Nullable String name, boolean required, SkippedDenials skipped) {
+    GroupsClaim(@Nullable String name, boolean required, MissingClaims missing) {
         this.required = required;
-        this.skipped = skipped;
+        this.missing = missing;
         this.name = name;
         this.path = name == null ? List.of() : pathOf(name);
     }
@@ -77,8 +77,8 @@ final class GroupsClaim {
                     "the token lacks the required groups claim; have the issuer send it, or correct "
                             + SaslProperties.GROUPS_CLAIM);
         }
-        skipped.report(login.user(), name, claims.keySet());
-        return login;
+        missing.report(login.user(), name, claims.keySet());
+        return new SaslStep.Success(login.user(), login.token(), login.lifetimeMs(), Groups.UNKNOWN);
     }
 
     /** OpenID Connect lists the claims that are stored elsewhere in _claim_names. Entra ID may send hasgroups instead. */

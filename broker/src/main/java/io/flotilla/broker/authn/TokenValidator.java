@@ -27,10 +27,12 @@ final class TokenValidator {
     private final String userPrefix;
     private final String userClaim;
     private final GroupsClaim groupsClaim;
+    private final SuperUserNames superUsers;
     private final long skewMs;
     private final Clock clock;
 
-    TokenValidator(ListenerSettings settings, Supplier<Acls> acls, Clock clock) {
+    TokenValidator(ListenerSettings settings, Supplier<Acls> acls, SuperUserNames superUsers, Clock clock) {
+        this.superUsers = superUsers;
         String mechanism = SaslProperties.OAUTHBEARER;
         this.algorithms = settings.get(mechanism, SaslProperties.ALGORITHMS);
         this.issuer = settings.get(mechanism, SaslProperties.ISSUER);
@@ -41,7 +43,7 @@ final class TokenValidator {
         this.groupsClaim = new GroupsClaim(
                 settings.get(mechanism, SaslProperties.GROUPS_CLAIM),
                 settings.get(mechanism, SaslProperties.GROUPS_REQUIRED),
-                new SkippedDenials(acls));
+                new MissingClaims(acls));
         this.skewMs = 1000L * settings.get(mechanism, SaslProperties.CLOCK_SKEW_SECONDS);
         this.clock = clock;
     }
@@ -76,6 +78,9 @@ final class TokenValidator {
             return Failure.of(user, "the authorization id differs from the token's user");
         }
         SaslStep step = checkTimes(claims, user);
+        if (step instanceof SaslStep.Success valid) {
+            step = superUsers.check(valid);
+        }
         return step instanceof SaslStep.Success login ? groupsClaim.addTo(login, claims.getClaims()) : step;
     }
 

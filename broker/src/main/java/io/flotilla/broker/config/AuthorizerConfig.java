@@ -39,7 +39,8 @@ public final class AuthorizerConfig {
     /** Returns why ACLs for groups have no effect on this broker's clients, or null if they have. */
     public static @Nullable String groupsProblem(BrokerConfig config, int formatVersion) {
         if (!readsGroups(config)) {
-            return "no listener with OAUTHBEARER has " + SaslProperties.GROUPS_CLAIM;
+            return "no listener with OAUTHBEARER has " + SaslProperties.GROUPS_CLAIM
+                    + ", and a group's denial applies to every token until one has";
         }
         return !FormatGate.PRINCIPAL_GROUPS.isOpenAt(formatVersion)
                 ? "groups need flotilla.version " + FormatGate.PRINCIPAL_GROUPS.since() + ", and the cluster is at "

@@ -89,6 +89,7 @@ public final class ControllerForwarder {
                         .clientAddress(context.clientAddress())
                         .principal(context.principal().toString())
                         .groups(context.groups().names())
+                        .groupsUnknown(context.groups().isUnknown())
                         .requestApiKey(route.api().number())
                         .requestVersion(context.apiVersion())
                         .body(body.retainedSlice())

@@ -57,7 +57,7 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
                         true)
                 .from(
                         forward.principal() == null ? Principal.ANONYMOUS : Principal.parse(forward.principal()),
-                        Groups.of(forward.groups()));
+                        forward.groupsUnknown() ? Groups.UNKNOWN : Groups.of(forward.groups()));
         CompletableFuture<ApiMessage> handled =
                 forward.onBehalf() ? route.handleAuthorized(client, request) : route.handle(client, request);
         return handled.handle((response, thrown) -> {

@@ -26,6 +26,7 @@ public record OnBehalfChannel(ControllerChannel controller, RequestContext clien
                 .clientAddress(client.clientAddress())
                 .principal(client.principal().toString())
                 .groups(client.groups().names())
+                .groupsUnknown(client.groups().isUnknown())
                 .onBehalf(true)
                 .requestApiKey(api.number())
                 .requestVersion(version)

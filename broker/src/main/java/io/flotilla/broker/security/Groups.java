@@ -14,15 +14,22 @@ import org.jspecify.annotations.Nullable;
 public final class Groups {
     public static final Groups NONE = of(List.of());
 
-    private final Set<Principal> principals;
+    /** For a token that does not list its groups. Its user may be in any, and so gets every group's denials and no group's rights. */
+    public static final Groups UNKNOWN = new Groups(Set.of(), true);
 
-    private Groups(Set<Principal> principals) {
+    private final Set<Principal> principals;
+    private final boolean unknown;
+
+    private Groups(Set<Principal> principals, boolean unknown) {
+        this.unknown = unknown;
         this.principals = Collections.unmodifiableSet(principals);
     }
 
     public static Groups of(Collection<String> names) {
-        return new Groups(new LinkedHashSet<>(
-                names.stream().sorted().map(Principal::group).toList()));
+        return new Groups(
+                new LinkedHashSet<>(
+                        names.stream().sorted().map(Principal::group).toList()),
+                false);
     }
 
     /** The groups as ACLs name them, ordered by name. */
@@ -34,13 +41,18 @@ public final class Groups {
         return principals.stream().map(Principal::name).toList();
     }
 
+    public boolean isUnknown() {
+        return unknown;
+    }
+
+    /** Whether no group is known; also true for {@link #UNKNOWN}. */
     public boolean isEmpty() {
         return principals.isEmpty();
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Groups groups && principals.equals(groups.principals);
+        return other instanceof Groups groups && unknown == groups.unknown && principals.equals(groups.principals);
     }
 
     @Override
@@ -50,6 +62,6 @@ public final class Groups {
 
     @Override
     public String toString() {
-        return principals.toString();
+        return unknown ? "unknown" : principals.toString();
     }
 }

@@ -15,6 +15,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.security.acl.Acls;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +66,10 @@ final class BearerExchangeTest {
                     fetch.run();
                 },
                 loop);
+        ListenerSettings listener = config.listeners().interBroker().settings();
         exchange = new BearerExchange(
-                new TokenValidator(config.listeners().interBroker().settings(), () -> Acls.NONE, loop),
+                new TokenValidator(
+                        listener, () -> Acls.NONE, new SuperUserNames(config, listener, Optional::empty), loop),
                 keys,
                 new LoginWorkers(loop, 1));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.flotilla.broker.LoggedLines;
+import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Acls;
@@ -24,7 +25,7 @@ final class GroupsClaimTest {
     private static final SaslStep.Success LOGIN = new SaslStep.Success("ann", "", 1_000);
 
     private Acls acls = Acls.NONE;
-    private final SkippedDenials skipped = new SkippedDenials(() -> acls);
+    private final MissingClaims missing = new MissingClaims(() -> acls);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -64,7 +65,7 @@ final class GroupsClaimTest {
 
     @Test
     void neverShortensTheListOrAName() {
-        GroupsClaim claim = new GroupsClaim("g", false, skipped);
+        GroupsClaim claim = new GroupsClaim("g", false, missing);
         List<String> names = IntStream.range(0, 501).mapToObj(String::valueOf).toList();
 
         assertThat(((SaslStep.Success) claim.addTo(LOGIN, Map.of("g", names.subList(0, 500))))
@@ -87,14 +88,14 @@ final class GroupsClaimTest {
                 "*",
                 Operation.READ,
                 false);
-        try (LoggedLines log = new LoggedLines(SkippedDenials.class)) {
+        try (LoggedLines log = new LoggedLines(MissingClaims.class)) {
             acls = acls.plus(denial).plus(denial).minus(denial);
             read(claim, token);
             acls = acls.plus(denial);
             read("groups", "{'groups':[]}");
             assertThat(log.lines()).isEmpty();
 
-            assertThat(read(claim, token)).isEqualTo(LOGIN);
+            assertThat(((SaslStep.Success) read(claim, token)).groups()).isEqualTo(Groups.UNKNOWN);
             read(claim, token);
             assertThat(log.lines()).singleElement().asString().contains("'ann'", "'groups,realm'");
         }
@@ -102,13 +103,13 @@ final class GroupsClaimTest {
 
     @Test
     void aRequiredClaimMayBeEmptyButNotMissing() {
-        GroupsClaim claim = new GroupsClaim("g", true, skipped);
+        GroupsClaim claim = new GroupsClaim("g", true, missing);
         assertThat(claim.addTo(LOGIN, Map.of("g", List.of()))).isEqualTo(LOGIN);
         assertThat(claim.addTo(LOGIN, Map.of("groups", "interns"))).isInstanceOf(SaslStep.Failure.class);
     }
 
     private SaslStep read(String claim, String token) throws ParseException {
-        return new GroupsClaim(claim, false, skipped)
+        return new GroupsClaim(claim, false, missing)
                 .addTo(LOGIN, JWTClaimsSet.parse(token.replace('\'', '"')).getClaims());
     }
 }

@@ -35,6 +35,7 @@ class LoginFloodTest extends DispatcherFixture {
     private final Queue<Runnable> blocking = new ArrayDeque<>();
 
     private final Authenticator authenticator = new Authenticators(
+                    BrokerConfig.of(Map.of("node.id", "1")),
                     () -> Optional.of(ALICE),
                     () -> Acls.NONE,
                     new LoginEvents(() -> event -> {}, metrics, loop),

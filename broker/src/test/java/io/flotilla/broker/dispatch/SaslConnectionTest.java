@@ -44,6 +44,7 @@ final class SaslConnectionTest extends DispatcherFixture {
     private final List<AuditEvent> audit = new ArrayList<>();
     private Optional<ScramUsers> users = Optional.of(ALICE);
     private final Authenticators authenticators = new Authenticators(
+            BrokerConfig.of(Map.of("node.id", "1")),
             () -> users,
             () -> Acls.NONE,
             new LoginEvents(() -> audit::add, metrics, loop),

@@ -130,8 +130,8 @@ final class OAuthFieldsTest {
         SystemClock clock = new SystemClock();
         try (NettyScheduler scheduler = new NettyScheduler(1, 1)) {
             LoginEvents events = new LoginEvents(() -> event -> {}, new Metrics(), clock);
-            Authenticators all =
-                    new Authenticators(Optional::empty, () -> Acls.NONE, events, scheduler, clock, new SystemRandom());
+            Authenticators all = new Authenticators(
+                    config, Optional::empty, () -> Acls.NONE, events, scheduler, clock, new SystemRandom());
             SaslSession session =
                     all.open(config.listeners().interBroker().settings()).newSession("127.0.0.1", () -> {});
             session.begin("OAUTHBEARER");

@@ -104,7 +104,7 @@ final class GroupAclsTest {
     }
 
     @Test
-    void withoutTheSettingATokensGroupsNeitherAllowNorDeny() {
+    void withoutTheSettingATokensGroupsOnlyDeny() {
         cluster = new AclCluster(Map.of("sasl.oauthbearer.groups.claim.name", ""), issuer);
         SimClient member = cluster.client(EVERYTHING, List.of());
         cluster.logIn(
@@ -113,8 +113,25 @@ final class GroupAclsTest {
                 List.of(cluster.client(List.of(), EVERYTHING).name()));
 
         assertThat(createTopic(member)).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-        assertThat(createTopic(cluster.admin)).isEmpty();
+        assertThat(createTopic(cluster.admin)).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         assertThat(self(member).groups()).isEmpty();
+    }
+
+    @Test
+    void aTokenWithoutTheClaimGetsEveryGroupsDenialAlsoAtTheMetadataLeader() {
+        cluster = new AclCluster(Map.of(), issuer);
+        SimClient user = cluster.admin;
+        cluster.client(EVERYTHING, List.of(RequiredRights.topic(Operation.READ)));
+        cluster.logIn(user, cluster.follower(), null);
+        assertThat(self(user).groupsUnknown()).isTrue();
+        assertThat(createTopic(user)).as("which no group is denied").isEmpty();
+
+        cluster.client(List.of(), EVERYTHING);
+        assertThat(createTopic(user)).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+
+        cluster.calm.run(1_000);
+        cluster.logIn(user, cluster.follower(), List.of());
+        assertThat(createTopic(user)).as("with an empty claim").isEmpty();
     }
 
     private ExplainAccessResponse self(SimClient client) {

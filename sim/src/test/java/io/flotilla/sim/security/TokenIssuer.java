@@ -15,6 +15,7 @@ import io.flotilla.wire.message.SaslAuthenticateRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -39,9 +40,13 @@ final class TokenIssuer {
                 "sasl.oauthbearer.groups.claim.name", "groups");
     }
 
+    /** Without groups, which is null, the token lacks the claim. */
     SaslAuthenticateRequest login(List<String> groups) {
         Map<String, Object> claims =
-                Map.of("sub", "ann", "iss", "issuer", "aud", "brokers", "exp", YEAR_2100, "groups", groups);
+                new HashMap<>(Map.of("sub", "ann", "iss", "issuer", "aud", "brokers", "exp", YEAR_2100));
+        if (groups != null) {
+            claims.put("groups", groups);
+        }
         JWSObject token = new JWSObject(new JWSHeader(JWSAlgorithm.RS256), new Payload(claims));
         try {
             token.sign(new RSASSASigner(key));

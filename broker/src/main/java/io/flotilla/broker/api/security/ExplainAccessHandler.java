@@ -64,6 +64,7 @@ public final class ExplainAccessHandler implements Handler<ExplainAccessRequest,
         return ExplainAccessResponse.builder()
                 .principal(requester.principal().toString())
                 .groups(requester.groups().names())
+                .groupsUnknown(requester.groups().isUnknown())
                 .host(requester.address())
                 .groupsProblem(AuthorizerConfig.groupsProblem(
                         config, metadata.image().features().formatVersion()));
@@ -74,9 +75,9 @@ public final class ExplainAccessHandler implements Handler<ExplainAccessRequest,
         Requester asked = requester(sender, request);
         Decision decision = Objects.requireNonNull(authorizer)
                 .decide(
-                        AuthorizerConfig.readsGroups(config)
+                        AuthorizerConfig.readsGroups(config) || asked.groups().isEmpty()
                                 ? asked
-                                : new Requester(asked.principal(), Groups.NONE, asked.address()),
+                                : new Requester(asked.principal(), Groups.UNKNOWN, asked.address()),
                         Operation.of(request.operation()),
                         ResourceType.of(request.resourceType()),
                         Objects.requireNonNull(request.resourceName()));
@@ -108,6 +109,6 @@ public final class ExplainAccessHandler implements Handler<ExplainAccessRequest,
         if (!named.isUser()) {
             throw new IllegalArgumentException("No client can have this principal; write User:NAME or Group:NAME");
         }
-        return new Requester(named, Groups.of(request.groups()), host);
+        return new Requester(named, request.groupsUnknown() ? Groups.UNKNOWN : Groups.of(request.groups()), host);
     }
 }

@@ -163,13 +163,13 @@ public final class SaslProperties {
             .perListener()
             .doc(
                     "The claim that holds the user's groups, which ACLs name as `Group:NAME`: a top-level name, or a JSON pointer"
-                            + " such as `/realm_access/roles`. Unset: users have no groups.");
+                            + " such as `/realm_access/roles`. Unset: a token gets every group's denials and no group's rights.");
 
     public static final Property<Boolean> GROUPS_REQUIRED = SECTION.bool("sasl.oauthbearer.groups.claim.required")
             .byDefault("false")
             .perListener()
             .doc(
-                    "Refuse a token without the groups claim, whose user would escape the denials of groups. An empty list passes.");
+                    "Refuse a token without the groups claim instead of giving its user every group's denials. An empty list passes.");
 
     public static final Property<Integer> CLOCK_SKEW_SECONDS = SECTION.integer("sasl.oauthbearer.clock.skew.seconds")
             .range(0, Integer.MAX_VALUE)

@@ -45,6 +45,7 @@ public final class AuthenticationComponent implements Component {
         this.leader = leader;
         this.initialUsers = new InitialUsers(parts, leader);
         this.authenticators = new Authenticators(
+                parts.config(),
                 this::users,
                 () -> parts.metadata().image().acls(),
                 new LoginEvents(parts::audit, parts.metrics(), environment.clock()),

@@ -56,6 +56,12 @@ final class AclSearch {
         }
     }
 
+    /** Takes an ACL of any principal into account, and returns whether the requester is denied now. */
+    boolean presume(Acl acl) {
+        consider(Set.of(acl));
+        return deciding != null && !deciding.allows();
+    }
+
     private void consider(@Nullable Set<Acl> acls) {
         if (acls == null) {
             return;

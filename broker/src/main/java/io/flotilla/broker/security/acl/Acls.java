@@ -159,6 +159,25 @@ public final class Acls {
         forEachPrefix(type, name, (prefix, byPrincipal) -> search.visit(byPrincipal));
     }
 
+    /** Tests the denials of groups that cover a resource, until one passes. */
+    void findGroupDenial(ResourceType type, String name, Predicate<Acl> test) {
+        for (ResourcePattern pattern : patternsCovering(type, name)) {
+            if (anyGroupDenial(pattern, test)) {
+                return;
+            }
+        }
+    }
+
+    private boolean anyGroupDenial(ResourcePattern pattern, Predicate<Acl> test) {
+        return deniesGroups()
+                && index.anyMatch(
+                        kind -> kind.type() == pattern.type()
+                                && kind.prefixed() == pattern.prefixed()
+                                && !kind.allows(),
+                        new AclIndex.Key(pattern.name(), null, null),
+                        acl -> acl.principal().isGroup() && test.test(acl));
+    }
+
     private void forEachPrefix(
             ResourceType type, String name, BiConsumer<ResourcePattern, PMap<Principal, TreePSet<Acl>>> action) {
         // Prefixes of a name sort before it. Walk down from the name, and jump over the patterns that branch off.
@@ -186,12 +205,19 @@ public final class Acls {
      * Whether an ACL allows the operation on some resource of the type, and no denial covers all that it allows. Reads only the ACLs of
      * the principals, and stops at the first such allowance.
      *
+     * @param inAnyGroup whether the denials of every group count too
      * @param applies whether an ACL of one of the principals applies to the request
      */
-    boolean allowsAny(ResourceType type, Operation operation, List<Principal> principals, Predicate<Acl> applies) {
+    boolean allowsAny(
+            ResourceType type,
+            Operation operation,
+            List<Principal> principals,
+            boolean inAnyGroup,
+            Predicate<Acl> applies) {
         Predicate<ResourcePattern> denied = pattern -> principals.stream()
-                .flatMap(principal -> byPrincipal(pattern).getOrDefault(principal, TreePSet.empty()).stream())
-                .anyMatch(acl -> !acl.allows() && applies.test(acl));
+                        .flatMap(principal -> byPrincipal(pattern).getOrDefault(principal, TreePSet.empty()).stream())
+                        .anyMatch(acl -> !acl.allows() && applies.test(acl))
+                || (inAnyGroup && anyGroupDenial(pattern, applies));
         Predicate<AclIndex.Kind> allowances =
                 kind -> kind.type() == type && kind.allows() && kind.operation().decides(operation, true);
         Predicate<Acl> effective = acl -> applies.test(acl) && !isOverruled(acl.pattern(), denied);

@@ -89,6 +89,9 @@ public final class Authorizer {
         }
         AclSearch search = newSearch(requester, operation);
         current.search(search, type, name);
+        if (mayBeInAnyGroup(requester)) {
+            current.findGroupDenial(type, name, search::presume);
+        }
         return search.decision(allowsUnprotected);
     }
 
@@ -123,7 +126,8 @@ public final class Authorizer {
         }
         Acls current = acls.get();
         AclSearch search = newSearch(requester, operation);
-        return current != null && current.allowsAny(type, operation, search.principals(), search::applies);
+        return current != null
+                && current.allowsAny(type, operation, search.principals(), mayBeInAnyGroup(requester), search::applies);
     }
 
     /**
@@ -162,6 +166,10 @@ public final class Authorizer {
 
     private static boolean isAboutReading(Acl acl) {
         return acl.operation() == Operation.READ || acl.operation() == Operation.ALL;
+    }
+
+    private boolean mayBeInAnyGroup(Requester requester) {
+        return requester.groups().isUnknown() && groupsCount.getAsBoolean();
     }
 
     private AclSearch newSearch(Requester requester, Operation operation) {

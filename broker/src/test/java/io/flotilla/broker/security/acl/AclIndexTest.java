@@ -51,7 +51,7 @@ class AclIndexTest {
             Operation operation = pick(random, OPERATIONS);
             AclSearch search = new AclSearch(requester, operation);
 
-            boolean actual = acls.allowsAny(TOPIC, operation, search.principals(), search::applies);
+            boolean actual = acls.allowsAny(TOPIC, operation, search.principals(), false, search::applies);
 
             assertThat(actual).as("seed %d", seed).isEqualTo(scanAllowsAny(acls, requester, operation));
             allowed += actual ? 1 : 0;
@@ -127,7 +127,7 @@ class AclIndexTest {
         for (String user : List.of("writer", "reader", "stranger")) {
             List<Acl> read = new ArrayList<>();
 
-            boolean allowed = acls.allowsAny(TOPIC, Operation.WRITE, List.of(Principal.user(user)), read::add);
+            boolean allowed = acls.allowsAny(TOPIC, Operation.WRITE, List.of(Principal.user(user)), false, read::add);
 
             assertThat(allowed).isEqualTo(user.equals("writer"));
             assertThat(read).hasSize(allowed ? 1 : 0);

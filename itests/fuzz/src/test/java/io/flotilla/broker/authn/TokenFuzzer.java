@@ -49,9 +49,9 @@ public final class TokenFuzzer {
         } catch (ParseException refused) {
             return;
         }
-        SkippedDenials skipped = new SkippedDenials(() -> Acls.NONE);
-        checkGroups(new GroupsClaim("groups", false, skipped).addTo(LOGIN, json), json);
-        checkGroups(new GroupsClaim("/realm/groups", false, skipped).addTo(LOGIN, Map.of("realm", json)), json);
+        MissingClaims missing = new MissingClaims(() -> Acls.NONE);
+        checkGroups(new GroupsClaim("groups", false, missing).addTo(LOGIN, json), json);
+        checkGroups(new GroupsClaim("/realm/groups", false, missing).addTo(LOGIN, Map.of("realm", json)), json);
 
         // The input is both the header and the claims.
         String token = Base64URL.encode(input) + "." + Base64URL.encode(input) + ".AAAA";

@@ -59,6 +59,11 @@ final class AclExplainCommand implements Callable<Integer> {
             description = "A group in the user's token; brokers cannot look groups up. Repeatable.")
     private List<String> memberOf = new ArrayList<>();
 
+    @Option(
+            names = "--no-groups-claim",
+            description = "The user's token lacks the groups claim, so every group's denial applies.")
+    private boolean withoutClaim;
+
     @Option(names = "--host", paramLabel = "IP", description = "The client's IP address (default: yours).")
     private @Nullable String host;
 
@@ -85,6 +90,9 @@ final class AclExplainCommand implements Callable<Integer> {
         options.requireResource();
         options.requireTopicForRole();
         options.require(principal != null || memberOf.isEmpty(), "--member-of needs --user or --principal.");
+        options.require(
+                !withoutClaim || (principal != null && principal.startsWith("User:") && memberOf.isEmpty()),
+                "--no-groups-claim needs --user, and excludes --member-of.");
         options.require(host == null || IpAddress.parse(host) != null, "--host takes one IP address.");
         List<String> groups =
                 memberOf.stream().map(name -> name.replaceFirst("^Group:", "")).toList();
@@ -99,7 +107,8 @@ final class AclExplainCommand implements Callable<Integer> {
                             host,
                             operation.code(),
                             resource.type().code(),
-                            resource.name()));
+                            resource.name(),
+                            withoutClaim));
                 }
             }
         }
@@ -115,12 +124,15 @@ final class AclExplainCommand implements Callable<Integer> {
                     who.principal(),
                     "groups",
                     who.groups(),
+                    "groupsUnknown",
+                    who.groupsUnknown(),
                     "host",
                     who.host(),
                     "decisions",
                     all.stream().map(AclExplainCommand::toJson).toList())));
         } else {
-            String groups = who.groups().isEmpty() ? "no group" : "'" + String.join("', '", who.groups()) + "'";
+            String none = who.groupsUnknown() ? "unknown groups, so every group's denial applies" : "no group";
+            String groups = who.groups().isEmpty() ? none : "'" + String.join("', '", who.groups()) + "'";
             out.println(Escapes.line(who.principal() + " from " + who.host() + ", member of " + groups));
             Listing listing = new Listing("operation", "resource", "name", "result", "because");
             all.forEach(each -> listing.row(

@@ -45,6 +45,11 @@ public final class UserCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
+    enum Format {
+        JAVA,
+        LIBRDKAFKA
+    }
+
     public UserCommand(InputStream in) {
         this.in = in;
     }
@@ -88,14 +93,30 @@ public final class UserCommand implements Runnable {
                             description = "Write the user's client properties to this file, readable only by you.")
                     @Nullable
                     Path out,
+            @Option(
+                            names = "--format",
+                            paramLabel = "FORMAT",
+                            defaultValue = "JAVA",
+                            description =
+                                    "The client that reads --out: java (the default) or librdkafka, as in kcat -F."
+                                            + " For librdkafka, the certificate authorities go to FILE.ca.pem.")
+                    Format format,
             @Option(names = "--replace", description = "Change the password if the user exists; overwrite --out.")
                     boolean replace)
             throws IOException {
         if (out != null) {
             checkWritable(out, replace);
         }
+        if (format == Format.LIBRDKAFKA) {
+            if (out == null) {
+                throw usage("--format needs --out.");
+            }
+            checkWritable(LibrdkafkaFile.authoritiesFile(out), replace);
+        }
         String password = out != null && passwordFile == null ? Credentials.randomSecret() : password(passwordFile);
         Map<String, String> properties = out == null ? new HashMap<>() : cluster.propertiesFor(name, password);
+        LibrdkafkaFile librdkafka =
+                out != null && format == Format.LIBRDKAFKA ? new LibrdkafkaFile(out, properties, name, password) : null;
         try (KafkaClient client = cluster.connect()) {
             Users users = new Users(client);
             boolean exists = ClientException.beforeAlteringCluster(users::list).containsKey(name);
@@ -109,7 +130,11 @@ public final class UserCommand implements Runnable {
             spec.commandLine().getOut().println((exists ? "Changed the password of user " : "Created user ") + name);
         }
         if (out != null) {
-            PropertyFiles.writePrivate(out, PropertyFiles.ofClient(properties));
+            if (librdkafka != null) {
+                librdkafka.write();
+            } else {
+                PropertyFiles.writePrivate(out, PropertyFiles.ofClient(properties));
+            }
             spec.commandLine().getOut().println("Wrote the user's client properties to " + out);
         }
     }

@@ -118,7 +118,13 @@ final class UserImportCommand implements Callable<Integer> {
 
     private static boolean isSuperUser(AccessExplainer explainer, String name) {
         ExplainAccessRequest question = new ExplainAccessRequest(
-                "User:" + name, List.of(), null, Operation.ALTER.code(), ResourceType.CLUSTER.code(), "kafka-cluster");
+                "User:" + name,
+                List.of(),
+                null,
+                Operation.ALTER.code(),
+                ResourceType.CLUSTER.code(),
+                "kafka-cluster",
+                false);
         try {
             return explainer.explain(question).reason().equals("SUPER_USER");
         } catch (ClientException e) {

@@ -75,6 +75,11 @@ public final class ClientKeys {
         }
     }
 
+    /** Returns the authorities of the configured trust store; none without one. Throws as {@link #load} does. */
+    public static List<X509Certificate> authorities(Map<String, String> properties) throws IOException {
+        return Objects.requireNonNullElse(new ClientKeys(properties, warning -> {}).authorities(), List.of());
+    }
+
     private ClientSecurity.Tls tls() throws IOException, GeneralSecurityException {
         OwnKeys keys = keys();
         boolean verifies = verifies();

@@ -51,7 +51,7 @@ public final class CertificateAuthority {
         }
 
         public String chainPem() {
-            return chain.stream().map(CertificateAuthority::block).collect(Collectors.joining());
+            return chain.stream().map(CertificateAuthority::pem).collect(Collectors.joining());
         }
 
         /** Returns the content of a key store file of type PKCS12 or JKS. */
@@ -154,7 +154,8 @@ public final class CertificateAuthority {
         }
     }
 
-    private static String block(X509Certificate certificate) {
+    /** Returns a certificate as PEM text. */
+    public static String pem(X509Certificate certificate) {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {

@@ -11,17 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once of each user whose token lacks the groups claim while an ACL denies a group. Such a login is not refused by default, because
- * issuers omit the claim for services and for users without groups. Thread-safe.
+ * Warns once of each user whose token lacks the groups claim while an ACL denies a group. The user gets that denial without being
+ * a known member, which the audit log alone would not explain. Thread-safe.
  */
-final class SkippedDenials {
-    private static final Logger LOG = LoggerFactory.getLogger(SkippedDenials.class);
+final class MissingClaims {
+    private static final Logger LOG = LoggerFactory.getLogger(MissingClaims.class);
     private static final int MAX_USERS = 1_000;
 
     private final Supplier<Acls> acls;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-    SkippedDenials(Supplier<Acls> acls) {
+    MissingClaims(Supplier<Acls> acls) {
         this.acls = acls;
     }
 
@@ -30,12 +30,11 @@ final class SkippedDenials {
         String name = TokenValidator.quote(user);
         if (acls.get().deniesGroups() && warned.size() < MAX_USERS && warned.add(name)) {
             LOG.warn(
-                    "No group's denial applies to user {}: {} is {}, and the token has only the claims {}. Check the name, or set {}=true to refuse such tokens",
+                    "Every group's denial applies to user {}: {} is {}, and the token has only the claims {}. Check the name, or have the issuer send the claim, if only as an empty list",
                     name,
                     SaslProperties.GROUPS_CLAIM,
                     claim == null ? "unset" : claim,
-                    TokenValidator.quote(String.join(",", new TreeSet<>(present))),
-                    SaslProperties.GROUPS_REQUIRED);
+                    TokenValidator.quote(String.join(",", new TreeSet<>(present))));
         }
     }
 }
