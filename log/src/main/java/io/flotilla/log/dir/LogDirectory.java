@@ -146,6 +146,8 @@ public final class LogDirectory implements DirectoryView {
             directory.identity.release();
             throw e;
         }
+        // Only now, so that a refused directory stays as it was.
+        files.closeToOthers(path);
         return directory;
     }
 

@@ -61,6 +61,9 @@ public interface FileSystem {
     /** Creates a directory and its missing parents; no error when it exists. */
     void createDirectories(Path directory) throws IOException;
 
+    /** Takes other accounts' rights from an existing file or directory, where the disk has such rights and allows it. */
+    default void closeToOthers(Path path) {}
+
     /**
      * Atomically gives a file or directory another name on the same disk, replacing a file (never a directory) there.
      *

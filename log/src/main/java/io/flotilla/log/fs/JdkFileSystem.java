@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real disk, through the JDK's file channels. */
+/** The real disk, through the JDK's file channels. Other accounts get no access to what it creates. */
 public final class JdkFileSystem implements FileSystem {
     private static final Logger LOG = LoggerFactory.getLogger(JdkFileSystem.class);
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
@@ -75,7 +75,7 @@ public final class JdkFileSystem implements FileSystem {
 
     private FileChannel channel(Path file, OpenOption... options) throws IOException {
         try {
-            return FileChannel.open(file, options);
+            return Permissions.open(file, options);
         } catch (FileSystemException e) {
             throw translated(file, e);
         }
@@ -179,10 +179,15 @@ public final class JdkFileSystem implements FileSystem {
     @Override
     public void createDirectories(Path directory) throws IOException {
         try {
-            Files.createDirectories(directory);
+            Permissions.createDirectories(directory);
         } catch (FileSystemException e) {
             throw translated(directory, e);
         }
+    }
+
+    @Override
+    public void closeToOthers(Path path) {
+        Permissions.closeToOthers(path);
     }
 
     @Override

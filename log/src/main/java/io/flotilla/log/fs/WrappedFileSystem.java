@@ -47,6 +47,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     }
 
     @Override
+    public void closeToOthers(Path path) {
+        files.closeToOthers(path);
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         files.createDirectories(directory);
     }

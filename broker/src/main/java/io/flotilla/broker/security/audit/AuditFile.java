@@ -84,10 +84,14 @@ public final class AuditFile implements AuditLog {
         this.windowStartNanos = new AtomicLong(clock.nanoTime());
     }
 
-    /** Creates the file and its directory if they are missing. Blocks. */
+    /** Creates the file and its directory if they are missing, and closes existing files to other accounts. Blocks. */
     public void create() throws IOException {
         files.createDirectories(Objects.requireNonNull(file.getParent()));
         files.open(file, FileSystem.Access.WRITE).close();
+        files.closeToOthers(file);
+        for (int age = 1; age <= OLD_FILES; age++) {
+            files.closeToOthers(old(age));
+        }
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class FileObjectStore implements ObjectStore {
         return new FileObjectStore(files, root, noNames, () -> 0);
     }
 
-    /** Fails as {@code REFUSED} unless the directory exists and is writable. */
+    /** Fails as {@code REFUSED} unless the directory exists and is writable. Closes it to other accounts. */
     public void probe() throws ObjectStoreException {
         probeReads();
         try {
@@ -81,6 +81,7 @@ public final class FileObjectStore implements ObjectStore {
         } catch (IOException e) {
             throw new ObjectStoreException(Kind.REFUSED, "Directory " + root + " is not writable: " + e, e);
         }
+        files.closeToOthers(root);
     }
 
     /** Fails as {@code REFUSED} unless the directory exists. */

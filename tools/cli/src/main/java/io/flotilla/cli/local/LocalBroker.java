@@ -8,6 +8,7 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.ConsoleProperties;
 import io.flotilla.console.ConsoleSettings;
 import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.log.fs.Permissions;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.wire.frame.HostPort;
 import java.io.File;
@@ -264,6 +265,7 @@ public final class LocalBroker {
      * @param heap for the JVM, as {@code 512m}; null for FLOTILLA_HEAP, or else 512m
      */
     Process spawn(Path script, String heap) throws IOException {
+        Permissions.closeToOthers(dir);
         Relocation.remember(this);
         ProcessBuilder builder = new ProcessBuilder(
                 OwnSession.program(), script.toString(), START, properties().toString());

@@ -19,7 +19,12 @@ import io.flotilla.broker.config.properties.LoggingProperties;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
+import io.flotilla.log.fs.Permissions;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
@@ -60,6 +65,12 @@ final class BrokerLog {
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
         root.addAppender(appender);
+        if (file != null) {
+            Permissions.closeToOthers(Path.of(file));
+            for (int age = 1; age <= config.get(LoggingProperties.FILE_BACKUPS); age++) {
+                Permissions.closeToOthers(Path.of(file + "." + age));
+            }
+        }
     }
 
     private static OutputStreamAppender<ILoggingEvent> standardError() {
@@ -69,7 +80,7 @@ final class BrokerLog {
     }
 
     private OutputStreamAppender<ILoggingEvent> rotating(String file) {
-        RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
+        RollingFileAppender<ILoggingEvent> appender = new PrivateFileAppender();
         appender.setContext(context);
         appender.setFile(file);
 
@@ -100,6 +111,23 @@ final class BrokerLog {
         encoder.setLayout(layout);
         encoder.start();
         return encoder;
+    }
+
+    /** Creates each file before Logback does, which would leave it open to other accounts. */
+    private static final class PrivateFileAppender extends RollingFileAppender<ILoggingEvent> {
+        @Override
+        public void openFile(String name) throws IOException {
+            Path file = Path.of(name).toAbsolutePath();
+            if (!Files.exists(file)) {
+                Path directory = file.resolveSibling("");
+                if (!Files.isDirectory(directory)) {
+                    Permissions.createDirectories(directory);
+                }
+                Permissions.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                        .close();
+            }
+            super.openFile(name);
+        }
     }
 
     /** One flat object per line. Logback's own JSON has neither a readable time nor the broker. */

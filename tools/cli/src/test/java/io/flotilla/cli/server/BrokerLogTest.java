@@ -18,12 +18,15 @@ import io.flotilla.broker.config.BrokerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
@@ -147,6 +150,23 @@ class BrokerLogTest {
         JoranConfigurator configurator = new JoranConfigurator();
         configurator.setContext(context);
         configurator.doConfigure(BrokerLog.class.getResource("/logback.xml"));
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void otherAccountsCanReadNeitherOldNorNewFiles() throws IOException {
+        Path file = Files.createFile(dir.resolve("broker.log"));
+        for (Path old : List.of(file, Files.createFile(dir.resolve("broker.log.1")))) {
+            Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rw-r--r--"));
+        }
+        Logger log = logger(Map.of("logging.file", file.toString(), "logging.file.max.bytes", "1024"));
+        for (int i = 0; i < 3; i++) {
+            log.warn("x".repeat(2000));
+        }
+
+        assertThat(dir.toFile().listFiles()).hasSizeGreaterThan(2).allSatisfy(each -> assertThat(
+                        PosixFilePermissions.toString(Files.getPosixFilePermissions(each.toPath())))
+                .endsWith("---"));
     }
 
     private Logger logger(Map<String, String> settings) {
