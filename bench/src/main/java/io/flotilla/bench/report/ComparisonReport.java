@@ -51,7 +51,7 @@ public final class ComparisonReport {
 
     /**
      * Rewrites a part of a page, with the chart and the raw figures beside it. For {@link #MAIN_PART} it also rewrites the part
-     * {@code sizing} of the production guide and the part {@code performance} of the README two directories above, where they exist.
+     * {@code sizing} of the sizing guide and the part {@code performance} of the README two directories above, where they exist.
      */
     public void write(Path page, String part) throws IOException {
         Path directory = Files.createDirectories(page.resolveSibling("benchmarks"));
@@ -61,9 +61,8 @@ public final class ComparisonReport {
         }
         DocPage.put(page, part, results(part));
         if (part.equals(MAIN_PART)) {
-            Path guide = page.toAbsolutePath()
-                    .resolveSibling("../operate/production.md")
-                    .normalize();
+            Path guide =
+                    page.toAbsolutePath().resolveSibling("../operate/sizing.md").normalize();
             DocPage.replace(guide, "sizing", SizingModel.markdown(comparison));
             Path readme =
                     page.toAbsolutePath().resolveSibling("../../README.md").normalize();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Writes reports into copies of the project's README, production guide and benchmarks page. */
+/** Writes reports into copies of the project's README, sizing guide and benchmarks page. */
 class ComparisonReportTest {
     private static final Machine MACHINE =
             new Machine("CPU, 2 cores", 1024, "ext4", "Linux", "Java", 0, "today", "abc");
@@ -27,7 +27,7 @@ class ComparisonReportTest {
     void copyDocs(@TempDir Path home) throws IOException {
         readme = Files.copy(Path.of("../README.md"), home.resolve("README.md"));
         Path operate = Files.createDirectories(home.resolve("docs/operate"));
-        guide = Files.copy(Path.of("../docs/operate/production.md"), operate.resolve("production.md"));
+        guide = Files.copy(Path.of("../docs/operate/sizing.md"), operate.resolve("sizing.md"));
         Path internals = Files.createDirectories(home.resolve("docs/internals"));
         page = Files.copy(Path.of("../docs/internals/benchmarks.md"), internals.resolve("benchmarks.md"));
     }

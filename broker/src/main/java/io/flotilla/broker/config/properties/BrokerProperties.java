@@ -163,7 +163,7 @@ public final class BrokerProperties {
             .byDefault("16")
             .doc(
                     "Threads that write and sync in each log directory, and as many again for other disk work, such as compaction. Disks sync"
-                            + " several files at once, so more than Kafka's 8. The default [grows with the machine](../operate/production.md#defaults-that-grow).");
+                            + " several files at once, so more than Kafka's 8. The default [grows with the machine](../operate/sizing.md#defaults-that-grow).");
 
     public static final Property<Integer> NUM_RECOVERY_THREADS = DIRECTORIES
             .integer("num.recovery.threads.per.data.dir")
@@ -303,7 +303,7 @@ public final class BrokerProperties {
                     "Connections served at once; past it, up to 1024 new ones wait and further ones are closed."
                             + " Those of other brokers are always served. Hosts that hold less than half of the limit share a headroom of a"
                             + " tenth more, from 64 to 1000."
-                            + " The default [grows with the machine](../operate/production.md#defaults-that-grow); Kafka's is no limit.");
+                            + " The default [grows with the machine](../operate/sizing.md#defaults-that-grow); Kafka's is no limit.");
 
     public static final Property<Integer> MAX_CONNECTIONS_PER_IP = LIMITS.integer("max.connections.per.ip")
             .range(1, INT_MAX)
