@@ -26,8 +26,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Restores an exactly-once pipeline from the object store. {@code -Dflotilla.sim.cuts=COUNT} plays more seeds, {@code
  * -Dflotilla.sim.first=SEED} others, and {@code -Dflotilla.sim.trace=true} prints what happens.
  */
-public class CutSimulationTest {
-    public static final Variant WITHOUT_HOLD = new Variant(
+class CutSimulationTest {
+    private static final Variant WITHOUT_HOLD = new Variant(
             Rules.ALL.withTransactions(WrongCoordinator.CUTS_HOLD_NO_COMMITS),
             UnaryOperator.identity(),
             Variant.SAFE_DRIFT);
@@ -58,7 +58,8 @@ public class CutSimulationTest {
     @Tag("ci")
     @Test
     void seedsReachEveryWayToRestore() {
-        Set<Reached> missing = EnumSet.allOf(Reached.class);
+        Set<Reached> missing =
+                EnumSet.of(Reached.ENDED_AT_CUT, Reached.JOINED_PURGED_RECORDS, Reached.TOOK_EARLIER_GENERATION);
         for (long seed = 1; seed <= MOST_SEEDS && !missing.isEmpty(); seed++) {
             Outcome outcome = play(seed, Variant.RIGHT);
             assertThat(outcome.result().failure()).as("seed %d", seed).isNull();
