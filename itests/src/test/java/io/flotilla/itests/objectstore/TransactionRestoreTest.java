@@ -76,15 +76,19 @@ final class TransactionRestoreTest {
         Clients clients = new Clients(fresh.bootstrap());
         int restored = clients.consumeAll("input").size();
         assertThat(CommittedReader.values(clients, "counts")).isNotEmpty().hasSizeLessThan(restored);
+        // These keys reach both partitions of the repartition topic, so their counts follow any repeated work.
+        String[] last = "abcdefgh".split("");
+        clients.produce(new TopicPartition("input", 0), last);
+        clients.produce(new TopicPartition("input", 1), last);
         try (var counter = new ExactCounter(fresh.bootstrap(), "input", "counts", newState, FREQUENT_PURGES);
                 var reader = new CommittedReader(clients, "counts")) {
             Await.until("each input is counted", () -> {
                 counter.assertNotFailed();
                 reader.poll();
-                return reader.records("counts").size() >= restored;
+                return reader.records("counts").stream().filter(count -> List.of(last).contains(count.key())).count() >= 2L * last.length;
             });
             reader.readToEnd();
-            ExactCounter.assertExact(reader.records("counts"), restored);
+            ExactCounter.assertExact(reader.records("counts"), restored + 2 * last.length);
         }
     }
 
