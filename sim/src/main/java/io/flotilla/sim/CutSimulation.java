@@ -31,8 +31,12 @@ import org.jspecify.annotations.NullMarked;
 /** Runs the {@link Pipeline} through the loss of all disks at a random moment, and a restore that ends at the saved cut. */
 @NullMarked
 public final class CutSimulation {
-    /** In a calm cluster, a transfer is in a saved cut after three intervals and this time. */
-    private static final int SLACK_MS = 500;
+    private static final int MAX_TRANSACTION_MS = 600;
+    /**
+     * In a calm cluster, a transfer is in a saved cut after three intervals and this time. The cut that is under way and the next one each
+     * wait for an open transaction.
+     */
+    private static final int SLACK_MS = 2 * MAX_TRANSACTION_MS;
 
     /** A transaction that hangs holds up all later stages, so most must be harmless. */
     private static final int RISKY_ONE_IN = 4;
@@ -98,7 +102,7 @@ public final class CutSimulation {
     }
 
     private void startPipeline() {
-        pipeline.start(random.nextInt(50, 600), plan.riskyClients() ? RISKY_ONE_IN : Integer.MAX_VALUE);
+        pipeline.start(random.nextInt(50, MAX_TRANSACTION_MS), plan.riskyClients() ? RISKY_ONE_IN : Integer.MAX_VALUE);
     }
 
     /** Returns false if the restore rightly refuses. */
