@@ -2,7 +2,6 @@ package io.flotilla.log.fs;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -42,17 +41,17 @@ public final class JdkFileSystem implements FileSystem {
     private static final long REPORT_NANOS = 10_000_000_000L;
 
     private static final long UNKNOWN = -1;
-    private static final long NEARLY_FULL_BYTES = 4 << 20;
+    private static final Shortages SHORTAGES = Shortages.ofThisSystem();
     private static final AtomicBoolean WARNED_OF_WINDOWS = new AtomicBoolean();
     private static final DiskReadWatch DISK_READS = new DiskReadWatch();
 
     private final AtomicLong reportedNanos = new AtomicLong(System.nanoTime() - REPORT_NANOS);
 
     /** Where bytes go that are only to be in the system's memory; null where there is no such place. */
-    private final FileChannel nowhere = Platform.IS_WINDOWS ? null : openNowhere(NOWHERE);
+    private final FileChannel nowhere = Platform.IS_WINDOWS ? null : openDevice(NOWHERE);
 
     /** Null unless it is a device: programs run by root at times put a file in its place, which would keep what is written. */
-    static FileChannel openNowhere(Path device) {
+    static FileChannel openDevice(Path device) {
         try {
             return Files.readAttributes(device, BasicFileAttributes.class).isOther()
                     ? FileChannel.open(device, StandardOpenOption.WRITE)
@@ -74,40 +73,22 @@ public final class JdkFileSystem implements FileSystem {
     }
 
     private FileChannel channel(Path file, OpenOption... options) throws IOException {
+        return open(file, () -> Permissions.open(file, options));
+    }
+
+    private <T extends Closeable> T open(Path path, Shortages.Opening<T> opening) throws IOException {
         try {
-            return Permissions.open(file, options);
+            return SHORTAGES.open(path, opening);
+        } catch (TooManyOpenFilesException e) {
+            report(e);
+            throw e;
         } catch (FileSystemException e) {
-            throw translated(file, e);
+            throw translated(path, e);
         }
     }
 
-    /** The JDK tells a shortage only by the system's message, for ENOSPC and EDQUOT, EMFILE and ENFILE. */
-    private IOException translated(Path file, IOException e) {
-        String reason = String.valueOf(e instanceof FileSystemException named ? named.getReason() : e.getMessage());
-        if (reason.contains("No space left") || reason.contains("quota exceeded") || isFullOnWindows(file, e)) {
-            return new NoSpaceException("Disk full writing " + file, e);
-        }
-        if (reason.contains("Too many open files")) {
-            TooManyOpenFilesException tooMany = new TooManyOpenFilesException(file, e);
-            report(tooMany);
-            return tooMany;
-        }
-        return e;
-    }
-
-    /** Windows translates its messages, so there the free space counts too. */
-    private static boolean isFullOnWindows(Path file, IOException e) {
-        if (!Platform.IS_WINDOWS || !isGeneric(e)) {
-            return false;
-        }
-        File directory = file.resolveSibling(".").toFile();
-        return String.valueOf(e.getMessage()).contains("not enough space")
-                || directory.getTotalSpace() > 0 && directory.getUsableSpace() < NEARLY_FULL_BYTES;
-    }
-
-    /** A full disk and a sharing violation have no exception classes of their own. */
-    private static boolean isGeneric(IOException e) {
-        return e.getClass() == IOException.class || e.getClass() == FileSystemException.class;
+    private static IOException translated(Path file, IOException e) {
+        return SHORTAGES.isFull(file, e) ? new NoSpaceException("Disk full writing " + file, e) : e;
     }
 
     /** Every read, and every log that is being opened, may meet with it: the people are told here, once in a while. */
@@ -121,7 +102,7 @@ public final class JdkFileSystem implements FileSystem {
 
     @Override
     public List<String> list(Path directory) throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+        try (DirectoryStream<Path> entries = open(directory, () -> Files.newDirectoryStream(directory))) {
             List<String> names = new ArrayList<>();
             for (Path entry : entries) {
                 names.add(entry.getFileName().toString());
@@ -130,8 +111,6 @@ public final class JdkFileSystem implements FileSystem {
             return names;
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
-        } catch (FileSystemException e) {
-            throw translated(directory, e);
         }
     }
 
@@ -195,7 +174,7 @@ public final class JdkFileSystem implements FileSystem {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
-            boolean mayBeInUse = e instanceof AccessDeniedException || isGeneric(e);
+            boolean mayBeInUse = e instanceof AccessDeniedException || Shortages.isGeneric(e);
             IOException known = translated(to, e);
             throw Platform.IS_WINDOWS && mayBeInUse && known == e && !Files.isDirectory(to)
                     ? new FileInUseException(from, to, e)

@@ -31,8 +31,8 @@ class JdkFileSystemTest extends FileSystemTest {
 
     @Test
     void aFileInThePlaceOfTheNullDeviceGetsNoRecords() throws IOException {
-        assertThat(JdkFileSystem.openNowhere(Files.createFile(temporary.resolve("null"))))
+        assertThat(JdkFileSystem.openDevice(Files.createFile(temporary.resolve("null"))))
                 .isNull();
-        assertThat(JdkFileSystem.openNowhere(temporary.resolve("none"))).isNull();
+        assertThat(JdkFileSystem.openDevice(temporary.resolve("none"))).isNull();
     }
 }
