@@ -195,8 +195,12 @@ public final class BrokerConfig {
 
     /** Directories for data, at least one. */
     public List<Path> logDirs() {
-        List<String> dirs = get(BrokerProperties.LOG_DIRS);
-        List<String> names = dirs == null ? List.of(get(BrokerProperties.LOG_DIR)) : dirs;
+        return logDirs(get(BrokerProperties.LOG_DIRS), get(BrokerProperties.LOG_DIR));
+    }
+
+    /** Resolves {@code log.dirs}, or {@code log.dir} if that is null. */
+    static List<Path> logDirs(List<String> dirs, String dir) {
+        List<String> names = dirs == null ? List.of(dir) : dirs;
         return names.stream()
                 .map(name -> Path.of(name).toAbsolutePath().normalize())
                 .toList();

@@ -119,6 +119,7 @@ public final class ConfigReader {
         MirrorLinkProperties.check(draft);
         BrokerProperties.checkMetricsAccess(draft);
         checkClusterSettings();
+        checkCordon();
         DependentLimits.reconcile(draft);
         BrokerProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
@@ -155,6 +156,14 @@ public final class ConfigReader {
         return NO_SECRETS.contains(property.type())
                 || property.dynamic()
                 || PUBLISHED.matcher(name).matches();
+    }
+
+    private void checkCordon() {
+        new Cordon(draft.get(BrokerProperties.CORDONED_LOG_DIRS))
+                .problem(
+                        BrokerConfig.logDirs(draft.get(BrokerProperties.LOG_DIRS), draft.get(BrokerProperties.LOG_DIR)),
+                        List.of())
+                .ifPresent(problem -> draft.problem(BrokerProperties.CORDONED_LOG_DIRS, problem));
     }
 
     private void checkClusterSettings() {

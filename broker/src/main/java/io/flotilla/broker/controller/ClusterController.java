@@ -7,6 +7,7 @@ import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.budget.MetadataBudget;
+import io.flotilla.broker.controller.rules.CordonRules;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.controller.rules.RuleTotals;
 import io.flotilla.broker.controller.rules.TopicPolicy;
@@ -342,22 +343,29 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request) {
-        return alterConfigs(request, Permissions.ALL, Map.of());
+        return alterConfigs(request, Permissions.ALL, Map.of(), new CordonRules(Map.of()));
     }
 
     /** Also checks the rights that depend on what changes, among them those on the topics that each share group has read. */
     public Outcome<AlterConfigsResponse> alterConfigs(
-            AlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
-        return new ConfigChanges(state, layers(), sender, sourceTopics, policy(), growth(sender)).replace(request);
+            AlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics, CordonRules cordons) {
+        return new ConfigChanges(state, layers(), sender, sourceTopics, policy(), growth(sender))
+                .checking(cordons)
+                .replace(request);
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(IncrementalAlterConfigsRequest request) {
-        return alterConfigs(request, Permissions.ALL, Map.of());
+        return alterConfigs(request, Permissions.ALL, Map.of(), new CordonRules(Map.of()));
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(
-            IncrementalAlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
-        return new ConfigChanges(state, layers(), sender, sourceTopics, policy(), growth(sender)).change(request);
+            IncrementalAlterConfigsRequest request,
+            Permissions sender,
+            Map<String, Set<UUID>> sourceTopics,
+            CordonRules cordons) {
+        return new ConfigChanges(state, layers(), sender, sourceTopics, policy(), growth(sender))
+                .checking(cordons)
+                .change(request);
     }
 
     /** Sets what a link's source has. */

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.rules.ConfigRules;
+import io.flotilla.broker.controller.rules.CordonRules;
 import io.flotilla.broker.controller.rules.DeadLetterRules;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.IcebergRules;
@@ -77,6 +78,9 @@ final class ConfigChanges {
     private final List<MachineRecord> records = new ArrayList<>();
     private boolean verbatim;
 
+    /** Null for settings that no user has just chosen, such as those of a backup. */
+    private CordonRules cordons;
+
     /** @param sourceTopics see {@link DeadLetterRules} */
     ConfigChanges(
             MetadataState state,
@@ -98,6 +102,11 @@ final class ConfigChanges {
     /** Adds no default to the request, whose settings were chosen elsewhere. */
     ConfigChanges verbatim() {
         verbatim = true;
+        return this;
+    }
+
+    ConfigChanges checking(CordonRules cordonRules) {
+        cordons = cordonRules;
         return this;
     }
 
@@ -176,6 +185,9 @@ final class ConfigChanges {
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
                     rules.checkBroker(before, after);
+                    if (cordons != null) {
+                        cordons.check(resource, before, after);
+                    }
                     TopicPolicy.checkRules(resource, after, state.features);
                     new TieringRules(layers, state.features).checkBrokers(before, after);
                 }

@@ -166,6 +166,8 @@ final class PartitionPlanner {
                     .formatted(replicas, state.brokers.keySet());
         } else if (replicas.stream().anyMatch(state.balance::isLeaving)) {
             problem = replicas + " names a broker that is being decommissioned";
+        } else if (replicas.stream().anyMatch(cordoned::contains)) {
+            problem = replicas + " names a broker whose log directories are all cordoned";
         }
         if (problem != null) {
             throw new Refusal(

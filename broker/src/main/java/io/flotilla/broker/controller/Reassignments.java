@@ -210,8 +210,14 @@ final class Reassignments {
             return "%s names a broker that is not registered; these are: %s"
                     .formatted(replicas, state.brokers.keySet());
         }
-        if (Assignment.without(replicas, now.replicas()).stream().anyMatch(state.balance::isLeaving)) {
+        List<Integer> added = Assignment.without(replicas, now.replicas());
+        if (added.stream().anyMatch(state.balance::isLeaving)) {
             return replicas + " adds a broker that is being decommissioned";
+        }
+        if (added.stream()
+                .map(state.featureSupport::get)
+                .anyMatch(support -> support != null && support.isCordoned())) {
+            return replicas + " adds a broker whose log directories are all cordoned";
         }
         return null;
     }

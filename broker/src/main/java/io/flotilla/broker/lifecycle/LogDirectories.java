@@ -1,5 +1,6 @@
 package io.flotilla.broker.lifecycle;
 
+import io.flotilla.broker.config.Cordon;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureSupport;

@@ -45,6 +45,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -87,6 +88,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private long lastBeatMs;
     private NodeSet congested = NodeSet.EMPTY;
     private long copyBytesPerSecond = Long.MAX_VALUE;
+    private long incomingCopyBytesPerSecond = Long.MAX_VALUE;
 
     /** The links as the users of one lane see them. */
     private record Transport(Peers peers, int lane) implements PeerTransport {
@@ -265,11 +267,23 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     public void limitCopying(long bytesPerSecond) {
         if (bytesPerSecond != copyBytesPerSecond) {
             copyBytesPerSecond = bytesPerSecond;
-            // A new bucket, so that debts at a low rate do not outlast it.
-            RateLimiter bucket = new RateLimiter(() -> (double) bytesPerSecond, COPY_BURST_MS, clock::nanoTime);
-            CopyRate rate = new CopyRate(bytesPerSecond, bucket::record);
-            shards.forEach(shard -> shard.loop().execute(() -> shard.host().limitCopying(rate)));
+            shareRate(bytesPerSecond, GroupHost::limitCopying);
         }
+    }
+
+    /** Limits what the new replicas on this broker receive in all, per second. Runs on the metadata loop. */
+    public void limitIncomingCopies(long bytesPerSecond) {
+        if (bytesPerSecond != incomingCopyBytesPerSecond) {
+            incomingCopyBytesPerSecond = bytesPerSecond;
+            shareRate(bytesPerSecond, GroupHost::limitIncomingCopies);
+        }
+    }
+
+    private void shareRate(long bytesPerSecond, BiConsumer<GroupHost, CopyRate> limit) {
+        // A new bucket, so that debts at a low rate do not outlast it.
+        RateLimiter bucket = new RateLimiter(() -> (double) bytesPerSecond, COPY_BURST_MS, clock::nanoTime);
+        CopyRate rate = new CopyRate(bytesPerSecond, bucket::record);
+        shards.forEach(shard -> shard.loop().execute(() -> limit.accept(shard.host(), rate)));
     }
 
     private Shard shardOf(GroupId id) {

@@ -199,6 +199,17 @@ class BrokerConfigTest {
         return Files.write(dir.resolve("server.properties"), List.of(lines));
     }
 
+    @Test
+    void aCordonMustNameALogDirectory() {
+        assertThat(problems(Map.of("node.id", "1", "log.dirs", "/a,/b", "cordoned.log.dirs", "/c")))
+                .singleElement()
+                .asString()
+                .contains("names /c");
+        assertThat(BrokerConfig.of(Map.of("node.id", "1", "log.dirs", "/a,/b", "cordoned.log.dirs", "/b/"))
+                        .logDirs())
+                .hasSize(2);
+    }
+
     private static List<String> problems(Map<String, String> properties) {
         ConfigException refused = catchThrowableOfType(ConfigException.class, () -> BrokerConfig.of(properties));
         assertThat(refused).isNotNull();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.controller.budget.MetadataBudget;
+import io.flotilla.broker.controller.rules.CordonRules;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.memory.FullPools;
 import io.flotilla.broker.memory.MemoryPlan;
@@ -318,7 +319,8 @@ class MetadataBudgetTest {
 
     private String set(byte type, String name, String key, String value, Permissions sender) {
         return controller
-                .run(machine -> machine.alterConfigs(request(type, name, key, value), sender, Map.of()))
+                .run(machine -> machine.alterConfigs(
+                        request(type, name, key, value), sender, Map.of(), new CordonRules(Map.of())))
                 .responses()
                 .get(0)
                 .errorMessage();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.LoggedLines;
+import io.flotilla.broker.config.Cordon;
 import io.flotilla.broker.coordinator.OneLoop;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Environment;

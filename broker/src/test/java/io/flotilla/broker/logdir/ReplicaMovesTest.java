@@ -2,7 +2,7 @@ package io.flotilla.broker.logdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.lifecycle.Cordon;
+import io.flotilla.broker.config.Cordon;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;

@@ -52,7 +52,10 @@ final class DiskRemovalTest {
                 assertThat(replicas(old)).anyMatch(name -> name.startsWith("single-"));
                 assertThat(cli.failure("broker empty-dir 1 " + old)).contains("is not cordoned");
 
+                assertThat(cli.failure("cluster config set --broker 1 cordoned.log.dirs=" + old + "-typo"))
+                        .contains("none of the log directories");
                 cli.out("cluster config set --broker 1 cordoned.log.dirs=" + old);
+                Await.untilAsserted(() -> assertThat(cli.out("cluster health")).contains("is cordoned"));
                 Await.untilAsserted(() -> cli.out("broker empty-dir 1 " + old));
                 cli.out("topic create later -p 6 --replication-factor " + brokers);
                 awaitWrites();

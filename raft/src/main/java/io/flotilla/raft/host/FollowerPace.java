@@ -5,7 +5,6 @@ import io.flotilla.raft.core.Window;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.EntryRef;
-import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.raft.pacing.IntakeBudget.Priority;
 import io.flotilla.raft.pacing.LinkThrottle;
@@ -95,8 +94,8 @@ final class FollowerPace implements IntakeBudget.Waiter {
     }
 
     /** Returns false for an acknowledgement that has to wait. The core makes a new one when the turn comes. */
-    boolean maySend(RaftMessage message) {
-        if (!(message instanceof AppendResponse response) || !response.success()) {
+    boolean maySend(AppendResponse response) {
+        if (!response.success()) {
             return true;
         }
         Priority priority = priority(0);

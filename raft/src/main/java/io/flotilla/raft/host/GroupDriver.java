@@ -18,6 +18,7 @@ import io.flotilla.raft.message.ReadIndexRequest;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ final class GroupDriver {
     private final EntryBytes entries;
     private final DeferredSync sync;
     private final FollowerPace pace;
+    private final FollowerThrottle throttle;
     private final FullFollowers full;
     private final ReadReplicas readReplicas;
     private final LocalConsumers consumers;
@@ -88,6 +90,7 @@ final class GroupDriver {
         this.succession = succession;
         this.witness = witness;
         this.pace = new FollowerPace(group, storage, host);
+        this.throttle = new FollowerThrottle(group, host);
         this.entries = new EntryBytes(storage);
         this.sync = new DeferredSync(group, storage, host.deferred());
         this.full = new FullFollowers(group, storage, listener, outbox);
@@ -211,6 +214,7 @@ final class GroupDriver {
     }
 
     private void append(int from, AppendRequest received, int bytes) {
+        throttle.received(received, bytes);
         AppendRequest request = pace.admit(received, bytes);
         if (canContinueWith(request)) {
             sync.received(request, bytes);
@@ -307,17 +311,21 @@ final class GroupDriver {
         }
     }
 
+    private void send(int to, RaftMessage message) {
+        if (!(message instanceof AppendResponse response)) {
+            outbox.add(to, group.id(), message, witness.payloadOf(message));
+        } else if (throttle.maySend(response) && pace.maySend(response)) {
+            outbox.add(to, group.id(), throttle.send(response), FollowerReport.of(full.ownSpace(), consumers.state()));
+        }
+    }
+
     private void carryOut(Ready ready) {
         if (ready.softState() != null) {
             witness.roleChanged(ready.softState());
         }
         for (Envelope envelope : ready.messages()) {
-            RaftMessage message = envelope.message();
-            if (!sync.defers(envelope.to(), message) && pace.maySend(message)) {
-                ByteBuf payload = message instanceof AppendResponse
-                        ? FollowerReport.of(full.ownSpace(), consumers.state())
-                        : witness.payloadOf(message);
-                outbox.add(envelope.to(), group.id(), message, payload);
+            if (!sync.defers(envelope.to(), envelope.message())) {
+                send(envelope.to(), envelope.message());
             }
         }
         HardState state = ready.hardState();
@@ -330,7 +338,9 @@ final class GroupDriver {
         }
         entries.append(ready.entries());
         if (ready.part() != null) {
-            intake.take(ready.part(), receivedPayload);
+            ByteBuf part = Objects.requireNonNull(receivedPayload);
+            throttle.receivedSnapshotPart(part.readableBytes());
+            intake.take(ready.part(), part);
         }
         if (ready.install() != null) {
             pace.releaseAfter(0);

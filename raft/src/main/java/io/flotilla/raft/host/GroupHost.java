@@ -68,6 +68,7 @@ public final class GroupHost {
     private final Set<Integer> nodesUp = new TreeSet<>();
     private final Set<Integer> silentNodes = new TreeSet<>();
     private final CopyQueue copies;
+    private final CopyQueue incomingCopies;
     private final DeferredSends deferred;
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
@@ -104,6 +105,7 @@ public final class GroupHost {
         this.openNotices = new OpenGroupsNotices(outbox);
         this.linkThrottle = new LinkThrottle(outbox::pendingBytes, nanoTime, () -> this.onBusy.run());
         this.copies = new CopyQueue(nanoTime, () -> this.onBusy.run());
+        this.incomingCopies = new CopyQueue(nanoTime, () -> this.onBusy.run());
         this.deferred = new DeferredSends(outbox, nanoTime, () -> this.onBusy.run());
         outbox.beforeFlush(deferred::joinFrames);
         this.loop = loop;
@@ -206,6 +208,7 @@ public final class GroupHost {
     public void tick() {
         elections.tick();
         copies.tick();
+        incomingCopies.tick();
         linkThrottle.tick();
         openNotices.tick();
         ranking.tick();
@@ -219,6 +222,7 @@ public final class GroupHost {
                 && deferred.isEmpty()
                 && openNotices.isEmpty()
                 && copies.isEmpty()
+                && incomingCopies.isEmpty()
                 && !linkThrottle.isHoldingBack();
     }
 
@@ -337,6 +341,15 @@ public final class GroupHost {
     /** Limits the copying of logs to new replicas from now on. */
     public void limitCopying(CopyRate rate) {
         copies.setRate(rate);
+    }
+
+    /** Limits what the new replicas here receive from now on. */
+    public void limitIncomingCopies(CopyRate rate) {
+        incomingCopies.setRate(rate);
+    }
+
+    CopyQueue incomingCopies() {
+        return incomingCopies;
     }
 
     CopyQueue copies() {

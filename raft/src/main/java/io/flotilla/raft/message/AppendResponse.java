@@ -44,6 +44,13 @@ public record AppendResponse(
                 term, success, verifiedIndex, durableIndex, rejectedIndex, hintIndex, hintTerm, true, newIncarnation);
     }
 
+    /** The same answer, which calls nothing after {@code index} durable. */
+    public AppendResponse durableUpTo(long index) {
+        long durable = Math.min(durableIndex, index);
+        return new AppendResponse(
+                term, success, verifiedIndex, durable, rejectedIndex, hintIndex, hintTerm, forgetful, incarnation);
+    }
+
     @Override
     public MessageType type() {
         return MessageType.APPEND_RESPONSE;

@@ -5,8 +5,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A shard's reads of old entries for learners, which wait for the broker's {@link CopyRate}. The shard pays after each read and then
- * pauses, so busy shards take turns and a single one gets the whole rate. Used on the shard's loop only.
+ * A shard's turns at copying old entries to new replicas, which wait for the broker's {@link CopyRate}. In a turn, a leader reads entries,
+ * or a follower lets its leader read more. The shard pays after each read and then pauses, so busy shards take turns and a single one gets
+ * the whole rate. Used on the shard's loop only.
  */
 @NullMarked
 public final class CopyQueue {
@@ -33,6 +34,10 @@ public final class CopyQueue {
         rate = newRate;
         resumeNanos = nanoTime.getAsLong();
         release();
+    }
+
+    public boolean isLimited() {
+        return rate.bytesPerSecond() != Long.MAX_VALUE;
     }
 
     /** The size of a read that keeps the traffic even. */
@@ -82,6 +87,6 @@ public final class CopyQueue {
     }
 
     private boolean mayRead() {
-        return rate.bytesPerSecond() == Long.MAX_VALUE || (!unpaid && nanoTime.getAsLong() - resumeNanos >= 0);
+        return !isLimited() || (!unpaid && nanoTime.getAsLong() - resumeNanos >= 0);
     }
 }

@@ -17,6 +17,8 @@ import io.flotilla.sim.world.StopReason;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
+import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
+import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
@@ -129,13 +131,17 @@ class BalancerTest {
     }
 
     @Test
-    void aCordonedBrokerGetsOnlyReplicasThatAnAssignmentNames() {
+    void aCordonedBrokerKeepsItsReplicasAndGetsNoMore() {
         cluster.start(4);
         // The balancer's last survey of the disks predates the cordon.
         cluster.run(20_000);
+        createOn("pinned", List.of(1, 2, 3));
         cordon(1, "*");
         create("orders", 8);
-        createOn("pinned", List.of(1, 2, 3));
+        short refused = ErrorCode.INVALID_REPLICA_ASSIGNMENT.code();
+        assertThat(tryToCreate(topicOn("assigned", List.of(1, 2, 3)))).isEqualTo(refused);
+        assertThat(tryToMove("orders", List.of(1, 2, 3))).isEqualTo(refused);
+        assertThat(tryToMove("pinned", List.of(1, 2, 4))).isZero();
         cluster.run(25_000);
         assertThat(replicas(1)).isOne();
 
@@ -146,6 +152,19 @@ class BalancerTest {
         cordon(1, "");
         cordon(2, "");
         cluster.runUntil(() -> replicas(1) >= 7);
+    }
+
+    private short tryToMove(String topic, List<Integer> replicas) {
+        var partition = new AlterPartitionReassignmentsRequest.Partition(0, replicas);
+        var request = AlterPartitionReassignmentsRequest.builder()
+                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(topic, List.of(partition))))
+                .build();
+        return cluster.ask(
+                        request,
+                        AlterPartitionReassignmentsResponse.class,
+                        response ->
+                                response.responses().get(0).partitions().get(0).errorCode())
+                .code();
     }
 
     private void cordon(int broker, String directories) {
@@ -328,12 +347,16 @@ class BalancerTest {
     }
 
     private void createOn(String topic, List<Integer> replicas) {
-        create(CreateTopicsRequest.Topic.builder()
+        create(topicOn(topic, replicas));
+    }
+
+    private static CreateTopicsRequest.Topic topicOn(String topic, List<Integer> replicas) {
+        return CreateTopicsRequest.Topic.builder()
                 .name(topic)
                 .numPartitions(-1)
                 .replicationFactor((short) -1)
                 .assignments(List.of(new CreateTopicsRequest.Assignment(0, replicas)))
-                .build());
+                .build();
     }
 
     private void create(CreateTopicsRequest.Topic topic) {

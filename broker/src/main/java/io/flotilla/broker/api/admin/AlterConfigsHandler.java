@@ -17,10 +17,12 @@ import java.util.stream.Stream;
 public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, AlterConfigsResponse> {
     private final MetadataLeader leader;
     private final SourceTopics sources;
+    private final CordonTargets cordons;
 
-    public AlterConfigsHandler(MetadataLeader leader, SourceTopics sources) {
+    public AlterConfigsHandler(MetadataLeader leader, SourceTopics sources, CordonTargets cordons) {
         this.leader = leader;
         this.sources = sources;
+        this.cordons = cordons;
     }
 
     @Override
@@ -29,9 +31,12 @@ public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, A
                 .filter(resource -> SourceTopics.matter(
                         resource.resourceType(), resource.configs().stream().map(AlterConfigsRequest.Config::name)))
                 .map(Resource::resourceName);
-        return sources.of(context, groups)
-                .thenCompose(read ->
-                        leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
+        Stream<String> settings = request.resources().stream()
+                .flatMap(resource -> resource.configs().stream())
+                .map(AlterConfigsRequest.Config::name);
+        return sources.of(context, groups).thenCompose(read -> cordons.rulesFor(settings)
+                .thenCompose(rules -> leader.run(
+                        controller -> controller.alterConfigs(request, context.permissions(), read, rules))));
     }
 
     @Override

@@ -20,11 +20,14 @@ public final class IncrementalAlterConfigsHandler
         implements Handler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
     private final MetadataLeader leader;
     private final SourceTopics sources;
+    private final CordonTargets cordons;
     private final BrokerLoggers loggers;
 
-    public IncrementalAlterConfigsHandler(MetadataLeader leader, SourceTopics sources, BrokerLoggers loggers) {
+    public IncrementalAlterConfigsHandler(
+            MetadataLeader leader, SourceTopics sources, CordonTargets cordons, BrokerLoggers loggers) {
         this.leader = leader;
         this.sources = sources;
+        this.cordons = cordons;
         this.loggers = loggers;
     }
 
@@ -43,9 +46,12 @@ public final class IncrementalAlterConfigsHandler
                             resource.resourceType(),
                             resource.configs().stream().map(IncrementalAlterConfigsRequest.Config::name)))
                     .map(Resource::resourceName);
-            return sources.of(context, groups)
-                    .thenCompose(read ->
-                            leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
+            Stream<String> settings = request.resources().stream()
+                    .flatMap(resource -> resource.configs().stream())
+                    .map(IncrementalAlterConfigsRequest.Config::name);
+            return sources.of(context, groups).thenCompose(read -> cordons.rulesFor(settings)
+                    .thenCompose(rules -> leader.run(
+                            controller -> controller.alterConfigs(request, context.permissions(), read, rules))));
         }
         return CompletableFuture.completedFuture(IncrementalAlterConfigsResponse.builder()
                 .responses(request.resources().stream()

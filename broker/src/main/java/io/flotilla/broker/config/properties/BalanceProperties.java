@@ -1,5 +1,6 @@
 package io.flotilla.broker.config.properties;
 
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.wire.format.FormatGate;
@@ -94,7 +95,6 @@ public final class BalanceProperties {
 
     public static final Property<Long> LEADER_THROTTLED_RATE = SECTION.longInteger("leader.replication.throttled.rate")
             .range(1, Long.MAX_VALUE)
-            .byDefault("9223372036854775807")
             .changeable()
             .doc(
                     "Bytes that this broker, where it leads, sends per second in all to replicas that are being added and copy the"
@@ -103,14 +103,14 @@ public final class BalanceProperties {
     public static final Property<Long> FOLLOWER_THROTTLED_RATE = SECTION.longInteger(
                     "follower.replication.throttled.rate")
             .range(1, Long.MAX_VALUE)
-            .byDefault("9223372036854775807")
             .changeable()
-            .doc("Accepted, without effect: leaders throttle what they send.");
+            .doc(
+                    "Bytes that this broker receives per second in all for replicas that are being added or rebuilt on an empty disk."
+                            + " Internal topics, and replicas that commits need, are not held back.");
 
     public static final Property<Long> ALTER_LOG_DIRS_RATE = SECTION.longInteger(
                     "replica.alter.log.dirs.io.max.bytes.per.second")
             .range(1, Long.MAX_VALUE)
-            .byDefault("9223372036854775807")
             .changeable()
             .doc("Most bytes per second that are copied when replicas move between directories of this broker.");
 
@@ -119,5 +119,13 @@ public final class BalanceProperties {
     /** The default of {@link #REBALANCE_MOVES} in a cluster of this size. */
     public static int defaultMoves(int brokers) {
         return Math.min(MAX_MOVES, Math.max(REBALANCE_MOVES.defaultValue(), MOVES_PER_BROKER * brokers));
+    }
+
+    /**
+     * Returns a throttle in bytes per second, or {@link Long#MAX_VALUE} if none is set. Throttles have no default, because Cruise Control
+     * waits until a deleted one is described without a value.
+     */
+    public static long throttle(ConfigLayers layers, Property<Long> rate) {
+        return layers.explicitValue(rate).orElse(Long.MAX_VALUE);
     }
 }

@@ -147,7 +147,7 @@ public final class BrokerProperties {
             .changeable()
             .doc(
                     "The log directories that get no new replicas, or `*` for all. Their replicas stay. A broker whose directories are all"
-                            + " cordoned gets no new partitions, unless an assignment names it or a mirror or an internal topic needs it.");
+                            + " cordoned gets no new replicas, unless a mirror or an internal topic needs it. An unknown directory is refused.");
 
     public static final Property<Integer> NUM_NETWORK_THREADS = DIRECTORIES
             .integer("num.network.threads")

@@ -353,10 +353,11 @@ public final class TopicProperties {
             .doc("Accepted, without effect: `leader.replication.throttled.rate` counts for all replicas that are being"
                     + " added, and for no others."));
 
-    public static final TopicProperty<String> FOLLOWER_THROTTLED_REPLICAS =
-            accepted(throttledReplicas("follower.replication.throttled.replicas")
+    public static final TopicProperty<String> FOLLOWER_THROTTLED_REPLICAS = accepted(
+            throttledReplicas("follower.replication.throttled.replicas")
                     .byDefault("")
-                    .doc("Accepted, without effect: leaders throttle what they send."));
+                    .doc(
+                            "Accepted, without effect: `follower.replication.throttled.rate` counts for all new replicas, listed or not."));
 
     // Tiered storage
 

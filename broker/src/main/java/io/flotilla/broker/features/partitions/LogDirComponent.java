@@ -3,13 +3,13 @@ package io.flotilla.broker.features.partitions;
 import io.flotilla.broker.api.admin.AlterReplicaLogDirsHandler;
 import io.flotilla.broker.api.admin.DescribeLogDirsHandler;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.Cordon;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.fitness.Reason;
-import io.flotilla.broker.lifecycle.Cordon;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.memory.Lease;
@@ -56,7 +56,8 @@ public final class LogDirComponent implements Component {
                 parts.metadataLoop(),
                 blocking,
                 parts.environment().clock(),
-                () -> parts.layers(parts.metadata().image()).value(BalanceProperties.ALTER_LOG_DIRS_RATE));
+                () -> BalanceProperties.throttle(
+                        parts.layers(parts.metadata().image()), BalanceProperties.ALTER_LOG_DIRS_RATE));
         this.cachePool = parts.memory().pool(Pool.LOG_CACHES);
         this.cached = cachePool.lease(0);
         this.upkeep = PeriodicTask.every(parts.metadataLoop(), UPKEEP_INTERVAL_MS, this::upkeep);
@@ -98,7 +99,7 @@ public final class LogDirComponent implements Component {
         return new Cordon(parts.layers(parts.metadata().image()).value(BrokerProperties.CORDONED_LOG_DIRS));
     }
 
-    /** An unknown entry is no error: the setting outlives a directory that has left {@code log.dirs}. */
+    /** A setting that was made at run time outlives a directory that has left {@code log.dirs}. */
     private void warnOfUnknownCordons() {
         Cordon cordon = cordon();
         if (!cordon.equals(loggedCordon)) {

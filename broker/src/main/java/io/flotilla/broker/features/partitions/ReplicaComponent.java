@@ -126,6 +126,9 @@ public final class ReplicaComponent implements Component {
     @Override
     public void metadataChanged(MetadataImage image) {
         parts.shards().limitCopying(copyRate(image));
+        parts.shards()
+                .limitIncomingCopies(
+                        BalanceProperties.throttle(parts.layers(image), BalanceProperties.FOLLOWER_THROTTLED_RATE));
         parts.shards().expireProducersAfter(parts.layers(image).value(LogProperties.PRODUCER_ID_EXPIRATION_MS));
         replicas.apply(image);
         parts.leaders().forgetDeleted(previous, image);
@@ -135,7 +138,7 @@ public final class ReplicaComponent implements Component {
     /** Bytes per second that leaders here send to learners. */
     private long copyRate(MetadataImage image) {
         ConfigLayers layers = parts.layers(image);
-        long rate = layers.value(BalanceProperties.LEADER_THROTTLED_RATE);
+        long rate = BalanceProperties.throttle(layers, BalanceProperties.LEADER_THROTTLED_RATE);
         return image.balance().copying()
                 ? Math.min(rate, layers.value(BalanceProperties.REBALANCE_THROTTLED_RATE))
                 : rate;

@@ -60,6 +60,7 @@ public final class AdminFixture {
     final MachineHost<ClusterController> host;
     public final TestPartition log;
     final SourceTopics sources = new SourceTopics(group -> CompletableFuture.completedFuture(List.of()));
+    final CordonTargets cordons = new CordonTargets(() -> CompletableFuture.completedFuture(new TreeMap<>()));
     final BrokerLoggers loggers = new BrokerLoggers(0, Optional.empty());
     final MetadataLeader leader;
     final ClusterView view;

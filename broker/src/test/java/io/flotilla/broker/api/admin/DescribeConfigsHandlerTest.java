@@ -72,7 +72,8 @@ class DescribeConfigsHandlerTest {
                 reference,
                 "super.users",
                 "User:" + reference));
-        var alter = new IncrementalAlterConfigsHandler(resolving.leader, resolving.sources, resolving.loggers);
+        var alter = new IncrementalAlterConfigsHandler(
+                resolving.leader, resolving.sources, resolving.cordons, resolving.loggers);
         for (String key : List.of("config.providers", "config.providers.dir.class", "log.cleanup.policy")) {
             var change = new IncrementalAlterConfigsRequest.Resource(
                     BROKER, "0", List.of(new IncrementalAlterConfigsRequest.Config(key, (byte) 0, reference)));
@@ -106,6 +107,27 @@ class DescribeConfigsHandlerTest {
         Config inherited = describe(TOPIC, "t", "retention.ms").get(0);
         assertThat(inherited.value()).isEqualTo("86400000");
         assertThat(inherited.configSource()).isEqualTo(ConfigSource.STATIC_BROKER_CONFIG.code());
+    }
+
+    @Test
+    void aDeletedThrottleHasNoValue() {
+        for (String rate : List.of(
+                "leader.replication.throttled.rate",
+                "follower.replication.throttled.rate",
+                "replica.alter.log.dirs.io.max.bytes.per.second")) {
+            set(BROKER, "0", rate, "1000");
+            assertThat(describe(BROKER, "0", rate).get(0).value()).isEqualTo("1000");
+
+            var deletion = new IncrementalAlterConfigsRequest.Resource(
+                    BROKER, "0", List.of(new IncrementalAlterConfigsRequest.Config(rate, (byte) 1, null)));
+            cluster.ask(
+                    new IncrementalAlterConfigsHandler(
+                            cluster.leader, cluster.sources, cluster.cordons, cluster.loggers),
+                    1,
+                    new IncrementalAlterConfigsRequest(List.of(deletion), false));
+
+            assertThat(describe(BROKER, "0", rate).get(0).value()).isNull();
+        }
     }
 
     @Test
@@ -257,7 +279,7 @@ class DescribeConfigsHandlerTest {
 
     private void set(byte type, String name, String key, String value) {
         cluster.ask(
-                new IncrementalAlterConfigsHandler(cluster.leader, cluster.sources, cluster.loggers),
+                new IncrementalAlterConfigsHandler(cluster.leader, cluster.sources, cluster.cordons, cluster.loggers),
                 1,
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource(

@@ -194,12 +194,12 @@ class MetadataLeaderHandlersTest {
                         .topics(List.of(new CreatePartitionsRequest.Topic("t", 2, null)))
                         .build());
         check(
-                new AlterConfigsHandler(cluster.leader, cluster.sources),
+                new AlterConfigsHandler(cluster.leader, cluster.sources, cluster.cordons),
                 AlterConfigsRequest.builder()
                         .resources(List.of(new AlterConfigsRequest.Resource((byte) 2, "t", List.of())))
                         .build());
         check(
-                new IncrementalAlterConfigsHandler(cluster.leader, cluster.sources, cluster.loggers),
+                new IncrementalAlterConfigsHandler(cluster.leader, cluster.sources, cluster.cordons, cluster.loggers),
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource((byte) 2, "t", List.of())))
                         .build());

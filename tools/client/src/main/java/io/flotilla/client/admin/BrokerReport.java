@@ -104,6 +104,7 @@ final class BrokerReport {
                         dir.logDir(),
                         dir.errorCode() != ErrorCode.NONE.code(),
                         dir.isSlow(),
+                        dir.isCordoned(),
                         dir.totalBytes(),
                         dir.usableBytes(),
                         DiskForecast.of(dir.logDir(), status.disks()),

@@ -88,6 +88,7 @@ public record ClusterState(
             String path,
             boolean failed,
             boolean slow,
+            boolean cordoned,
             long totalBytes,
             long freeBytes,
             DiskForecast forecast,

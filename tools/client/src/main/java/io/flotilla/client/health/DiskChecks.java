@@ -37,6 +37,13 @@ final class DiskChecks {
                         Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
     }
 
+    static Stream<Finding> cordons(ClusterState cluster) {
+        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
+                .filter(Disk::cordoned)
+                .map(disk -> new Finding(
+                        Kind.DISK_CORDONED, name(broker, disk) + " is cordoned, and gets no new replicas")));
+    }
+
     static Stream<Finding> failingMoves(ClusterState cluster) {
         return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
                 .filter(disk -> disk.failedMoves() > 0)

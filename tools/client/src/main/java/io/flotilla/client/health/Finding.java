@@ -143,6 +143,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                         + " at format version 1; see docs/operate/upgrades.md."),
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
+        DISK_CORDONED(
+                Severity.INFO,
+                "Remove it from cordoned.log.dirs once it may take replicas again; see docs/operate/operations.md."),
         DISK_FORECAST(Severity.INFO, "Unless retention begins to delete by then, shorten it or add space."),
         REPAIR_LACKS_SPACE(
                 Severity.INFO,

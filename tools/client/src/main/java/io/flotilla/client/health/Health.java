@@ -24,6 +24,7 @@ public record Health(List<Finding> findings) {
             BrokerChecks::clocks,
             DiskChecks::disks,
             DiskChecks::failingMoves,
+            DiskChecks::cordons,
             DiskChecks::repairs,
             DiskChecks::strayLogs,
             DiskChecks::topicRules,

@@ -154,7 +154,7 @@ class HealthTest {
 
     @Test
     void aSlowDiskHidesNoOtherFinding() {
-        disks.add(new Disk("/slow", false, true, 100, 9, DiskForecast.UNKNOWN, 0, ""));
+        disks.add(new Disk("/slow", false, true, false, 100, 9, DiskForecast.UNKNOWN, 0, ""));
         assertThat(kinds()).containsExactly(Kind.DISK_FILLING, Kind.DISK_SLOW);
     }
 
@@ -187,8 +187,16 @@ class HealthTest {
     }
 
     @Test
+    void aCordonIsShown() {
+        disks.add(new Disk("/old", false, false, true, 100, 90, DiskForecast.UNKNOWN, 0, ""));
+
+        assertThat(kinds()).containsExactly(Kind.DISK_CORDONED);
+        assertThat(Health.of(cluster()).findings().get(0).message()).contains("/old");
+    }
+
+    @Test
     void failingMovesAreReportedWithTheirCause() {
-        disks.add(new Disk("/added", false, false, 100, 90, DiskForecast.UNKNOWN, 3, "No space left on device"));
+        disks.add(new Disk("/added", false, false, false, 100, 90, DiskForecast.UNKNOWN, 3, "No space left on device"));
 
         assertThat(kinds()).containsExactly(Kind.DISK_MOVE_FAILING);
         assertThat(Health.of(cluster()).findings().get(0).message()).contains("/added", "3 moves", "No space left");
@@ -197,11 +205,11 @@ class HealthTest {
     @Test
     void disksAreFullWhenTheBrokerSaysSo() {
         disks.addAll(List.of(
-                new Disk("/fine", false, false, 100, 10, DiskForecast.UNKNOWN, 0, ""),
-                new Disk("/unknown", false, false, -1, -1, DiskForecast.UNKNOWN, 0, ""),
-                new Disk("/filling", false, false, 100, 9, DiskForecast.UNKNOWN, 0, ""),
-                new Disk("/full", false, false, 100, 50, DiskForecast.UNKNOWN, 0, ""),
-                new Disk("/failed", true, false, -1, -1, DiskForecast.UNKNOWN, 0, "")));
+                new Disk("/fine", false, false, false, 100, 10, DiskForecast.UNKNOWN, 0, ""),
+                new Disk("/unknown", false, false, false, -1, -1, DiskForecast.UNKNOWN, 0, ""),
+                new Disk("/filling", false, false, false, 100, 9, DiskForecast.UNKNOWN, 0, ""),
+                new Disk("/full", false, false, false, 100, 50, DiskForecast.UNKNOWN, 0, ""),
+                new Disk("/failed", true, false, false, -1, -1, DiskForecast.UNKNOWN, 0, "")));
         reports.add(open().problem(ReplicaCodes.shortOfSpace("/full")).build());
 
         assertThat(Health.of(cluster()).findings())
@@ -214,11 +222,11 @@ class HealthTest {
 
     @Test
     void aReplicaOnAFullDiskCannotStandInForAStoppedBroker() {
-        disks.add(new Disk("/full", false, false, 1 << 30, 100 << 20, DiskForecast.UNKNOWN, 0, ""));
+        disks.add(new Disk("/full", false, false, false, 1 << 30, 100 << 20, DiskForecast.UNKNOWN, 0, ""));
         reports.add(open().problem(ReplicaCodes.shortOfSpace("/full")).build());
         assertThat(stoppable(partition(2, "123", "123", 1))).containsExactly(1, 4);
 
-        disks.set(0, new Disk("/full", false, false, 1 << 30, 0, DiskForecast.UNKNOWN, 0, ""));
+        disks.set(0, new Disk("/full", false, false, false, 1 << 30, 0, DiskForecast.UNKNOWN, 0, ""));
         assertThat(StopCheck.of(cluster(), 1).safe())
                 .as("without space to restart")
                 .isFalse();
@@ -229,7 +237,7 @@ class HealthTest {
         var growing = List.of(new DescribeBrokerStatusResponse.TopicGrowth("logs", 60 << 20));
         for (long spareBytes : List.of(600L << 20, 600L << 30)) {
             var trend = new DescribeBrokerStatusResponse.DiskTrend("/data", 60_000, 60 << 20, spareBytes, growing, 0);
-            disks.add(new Disk("/data", false, false, spareBytes, spareBytes, new DiskForecast(trend), 0, ""));
+            disks.add(new Disk("/data", false, false, false, spareBytes, spareBytes, new DiskForecast(trend), 0, ""));
         }
 
         Health health = Health.of(cluster());
@@ -244,7 +252,7 @@ class HealthTest {
         for (long otherBytes : List.of(594L << 20, 60L << 20)) {
             var trend = new DescribeBrokerStatusResponse.DiskTrend(
                     "/data", 60_000, 600 << 20, 1L << 30, growing, otherBytes);
-            disks.add(new Disk("/data", false, false, 2L << 30, 1L << 30, new DiskForecast(trend), 0, ""));
+            disks.add(new Disk("/data", false, false, false, 2L << 30, 1L << 30, new DiskForecast(trend), 0, ""));
         }
 
         assertThat(Health.of(cluster()).findings())

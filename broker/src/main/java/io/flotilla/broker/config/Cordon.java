@@ -1,9 +1,10 @@
-package io.flotilla.broker.lifecycle;
+package io.flotilla.broker.config;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,8 +25,24 @@ public record Cordon(List<String> entries) {
     /** Returns the entries that name none of these directories. */
     public List<String> unknown(Collection<Path> directories) {
         return entries.stream()
+                .filter(entry -> !entry.equals(ALL))
                 .filter(entry -> directories.stream().noneMatch(directory -> names(entry, directory)))
                 .toList();
+    }
+
+    /**
+     * Says why this cordon cannot be set for a broker with these directories, in words that follow the setting's name.
+     *
+     * @param tolerated entries that need not name a directory
+     */
+    public Optional<String> problem(Collection<Path> directories, Collection<String> tolerated) {
+        if (entries.contains(ALL) && entries.size() > 1) {
+            return Optional.of("cannot name directories beside *, which means all");
+        }
+        return unknown(directories).stream()
+                .filter(entry -> !tolerated.contains(entry))
+                .findFirst()
+                .map(entry -> "names %s, which is none of the log directories %s".formatted(entry, directories));
     }
 
     private static boolean names(String entry, Path directory) {
