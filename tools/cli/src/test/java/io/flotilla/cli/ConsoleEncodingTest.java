@@ -108,11 +108,13 @@ class ConsoleEncodingTest {
         assertThat(record("refunds", 1).path("valueDecoded").path("cents").asInt())
                 .isEqualTo(6);
 
-        // Field 15 is not in the schema, so JSON cannot carry it.
+        // Field 15 is not in the schema, so the JSON has it as bytes.
         String withUnknownField = bytes("refunds", 0) + "x\u0001";
         run(new ObjectMapper().writeValueAsString(Map.of("value", withUnknownField)), "produce refunds --json");
         written(republish("refunds", 2, "refunds", "valueAs", "decoded", "value", offeredValue("refunds", 2)));
         assertThat(bytes("refunds", 3)).isEqualTo(withUnknownField);
+        assertThat(console.get("/topics/refunds/records/download?as=csv").body())
+                .contains("@unknown");
     }
 
     @Test

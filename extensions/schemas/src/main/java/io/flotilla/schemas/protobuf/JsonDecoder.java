@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Prints one message in Protobuf's canonical JSON mapping. Protobuf's own printer misnames extensions and fails on an {@code Any} of an
- * unknown type, so where a schema allows those, it gets only the values without them.
+ * Prints one message in Protobuf's canonical JSON mapping. Protobuf's own printer misnames extensions, drops undeclared fields and
+ * fails on an {@code Any} of an unknown type, so it gets only the values without those.
  */
 final class JsonDecoder {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().omittingInsignificantWhitespace();
@@ -35,17 +35,32 @@ final class JsonDecoder {
     private final PayloadTypes types;
     private final SchemaLimits limits;
     private final BoundedJson out;
+    private final boolean keepsUnknown;
 
-    private JsonDecoder(Form form, PayloadTypes types, SchemaLimits limits) {
+    /** Whether Protobuf's own printer can take the whole message. */
+    private final boolean plain;
+
+    private JsonDecoder(Message root, Form form, boolean keepsUnknown, PayloadTypes types, SchemaLimits limits) {
         this.form = form;
         this.types = types;
         this.limits = limits;
         this.out = new BoundedJson(limits);
+        this.keepsUnknown = keepsUnknown;
+        this.plain = types.plain && !(keepsUnknown && holdsUnknown(root));
     }
 
+    /** Keeps undeclared fields in {@link PayloadTypes#UNKNOWN_MEMBER}, and fails where the JSON has no place for that. */
     static String print(Message message, Form form, PayloadTypes types, SchemaLimits limits)
             throws InvalidDataException {
-        JsonDecoder decoder = new JsonDecoder(form, types, limits);
+        return print(message, new JsonDecoder(message, form, true, types, limits));
+    }
+
+    /** Omits undeclared fields, for a caller that keeps them in another way. */
+    static String printDeclared(Message message, PayloadTypes types, SchemaLimits limits) throws InvalidDataException {
+        return print(message, new JsonDecoder(message, Form.CANONICAL, false, types, limits));
+    }
+
+    private static String print(Message message, JsonDecoder decoder) throws InvalidDataException {
         try {
             decoder.message(message);
             return decoder.out.toString();
@@ -58,17 +73,39 @@ final class JsonDecoder {
 
     private void message(Message message) throws IOException {
         Descriptor type = message.getDescriptorForType();
+        if (PayloadTypes.hasOwnJsonForm(type) && holdsUnknown(message)) {
+            refuseUnknown(type);
+        }
         if (PayloadTypes.isAny(type)) {
             out.append('{');
             any((String) message.getField(type.findFieldByNumber(1)), (ByteString)
                     message.getField(type.findFieldByNumber(2)));
             out.append('}');
-        } else if (types.plain || PayloadTypes.hasOwnJsonForm(type)) {
+        } else if (plain || PayloadTypes.hasOwnJsonForm(type)) {
             printer().appendTo(message, out);
         } else {
             out.append('{');
             fields(message);
             out.append('}');
+        }
+    }
+
+    /** Whether a field's value is or contains a message with undeclared fields. The content of an {@code Any} is only bytes here. */
+    private static boolean holdsUnknown(Object value) {
+        if (value instanceof Message message) {
+            return hasUnknown(message)
+                    || message.getAllFields().values().stream().anyMatch(JsonDecoder::holdsUnknown);
+        }
+        return value instanceof List<?> list && list.stream().anyMatch(JsonDecoder::holdsUnknown);
+    }
+
+    private static boolean hasUnknown(Message message) {
+        return message.getUnknownFields().getSerializedSize() > 0;
+    }
+
+    private void refuseUnknown(Descriptor type) throws IOException {
+        if (keepsUnknown) {
+            throw new IOException("a " + type.getFullName() + " holds undeclared fields");
         }
     }
 
@@ -113,6 +150,10 @@ final class JsonDecoder {
             String name = field.isExtension()
                     ? "[" + field.getFullName() + "]"
                     : form == Form.AS_DECLARED ? field.getName() : field.getJsonName();
+            if (field.isMapField()
+                    && ((List<?>) entry.getValue()).stream().anyMatch(pair -> hasUnknown((Message) pair))) {
+                refuseUnknown(field.getMessageType());
+            }
             if (PayloadTypes.holdsMessages(field)) {
                 name(name);
                 messages(field, entry.getValue());
@@ -127,6 +168,10 @@ final class JsonDecoder {
                     out.append(object, object.indexOf(':') + 1, object.length() - 1);
                 }
             }
+        }
+        if (keepsUnknown && hasUnknown(message)) {
+            name(PayloadTypes.UNKNOWN_MEMBER);
+            PRINTER.appendTo(BytesValue.of(message.getUnknownFields().toByteString()), out);
         }
     }
 

@@ -29,6 +29,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.UInt32Value;
 import com.google.protobuf.UInt64Value;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.util.JsonFormat;
 import io.flotilla.schemas.model.InvalidDataException;
 import io.flotilla.schemas.model.SchemaLimits;
@@ -38,7 +39,7 @@ import java.util.Map;
 
 /**
  * Reads the JSON that {@link JsonDecoder} writes. Where Protobuf's own parser fails, it goes on field by field, and so finds an extension,
- * an {@code Any} of an unknown type, or the path of the mistake. Thread-safe.
+ * an {@code Any} of an unknown type, undeclared fields, or the path of the mistake. Thread-safe.
  */
 final class JsonEncoder {
     private static final ObjectMapper STRICT = new ObjectMapper(JsonFactory.builder()
@@ -118,9 +119,32 @@ final class JsonEncoder {
             return merge(json.toString(), message, path).buildPartial();
         }
         for (Map.Entry<String, JsonNode> member : json.properties()) {
-            member(message, member.getKey(), member.getValue(), path + "." + member.getKey());
+            if (!member.getKey().equals(PayloadTypes.UNKNOWN_MEMBER)) {
+                member(message, member.getKey(), member.getValue(), path + "." + member.getKey());
+            }
+        }
+        if (json.has(PayloadTypes.UNKNOWN_MEMBER)) {
+            unknown(message, json.get(PayloadTypes.UNKNOWN_MEMBER), path + "." + PayloadTypes.UNKNOWN_MEMBER);
         }
         return message.buildPartial();
+    }
+
+    /** Call it after the other members. This schema may declare what the decoder's did not, and readers let the last value win. */
+    private void unknown(Message.Builder message, JsonNode json, String path) throws InvalidDataException {
+        UnknownFieldSet fields;
+        try {
+            fields = UnknownFieldSet.parseFrom((ByteString) scalar(json, BytesValue.getDescriptor(), path));
+        } catch (InvalidProtocolBufferException e) {
+            throw mistake(path, Mistake.reason(e));
+        }
+        for (int number : fields.asMap().keySet()) {
+            FieldDescriptor field = types.field(message.getDescriptorForType(), number);
+            // A closed enum keeps the numbers that it lacks among the unknown fields.
+            if (field != null && field.getType() != FieldDescriptor.Type.ENUM && isSet(message, field)) {
+                throw mistake(path, "it holds field " + field.getName() + ", which has a value already");
+            }
+        }
+        message.setUnknownFields(fields);
     }
 
     private Any any(JsonNode json, String path) throws InvalidDataException {

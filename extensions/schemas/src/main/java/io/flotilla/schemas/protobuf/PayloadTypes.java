@@ -19,6 +19,9 @@ final class PayloadTypes {
     /** The member that holds its content in base64, if the type is unknown. No field can have this name. */
     static final String BYTES_MEMBER = "@bytes";
 
+    /** The member of a message that holds, in base64, the fields that its schema does not declare. */
+    static final String UNKNOWN_MEMBER = "@unknown";
+
     private static final String ANY = "google.protobuf.Any";
     private static final Pattern OWN_JSON_FORM = Pattern.compile(
             "google\\.protobuf\\.(Any|Timestamp|Duration|FieldMask|Struct|(List|Bool|U?Int(32|64)|Float|Double|String|Bytes)?Value)");

@@ -172,6 +172,10 @@ public final class ProtobufSchema implements Schema {
         return JsonDecoder.print(message, JsonDecoder.Form.CANONICAL, types, limits);
     }
 
+    String printDeclared(Message message) throws InvalidDataException {
+        return JsonDecoder.printDeclared(message, types, limits);
+    }
+
     /**
      * A valid message's bytes and type.
      *

@@ -155,7 +155,7 @@ final class TypedProtobuf extends TypedReader {
     }
 
     private String json(Message message) throws InvalidDataException {
-        return counted(schema.print(message));
+        return counted(schema.printDeclared(message));
     }
 
     private static Object date(Message date) {

@@ -45,6 +45,33 @@ class ProtobufPayloadTest {
                 .isEqualTo(json);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            000a01617801     | {"s":"a","@unknown":"eAE="}
+            0012027801       | {"list":[{"@unknown":"eAE="}]}
+            001a070a016b12027801 | {"byName":{"k":{"@unknown":"eAE="}}}
+            """)
+    void undeclaredFieldsSurviveBothDirections(String payload, String json) throws Exception {
+        ProtobufSchema schema =
+                parse(PROTO3 + "message M { string s = 1; repeated M list = 2; map<string, M> by_name = 3; }");
+
+        assertThat(schema.decode(hex(payload))).isEqualTo(json);
+        assertThat(ByteBuffer.wrap(schema.encode(json, null))).isEqualTo(hex(payload));
+    }
+
+    @Test
+    void refusesUndeclaredFieldsThatWouldBeLostOrReplaceAValue() throws Exception {
+        ProtobufSchema schema = parse(PROTO3 + "import \"google/protobuf/timestamp.proto\";"
+                + " message M { google.protobuf.Timestamp at = 1; map<string, int32> counts = 2; int32 n = 15; }");
+
+        assertThatThrownBy(() -> schema.decode(hex("000a027801"))).hasMessageContaining("undeclared fields");
+        assertThatThrownBy(() -> schema.decode(hex("0012027801"))).hasMessageContaining("undeclared fields");
+        assertThatThrownBy(() -> schema.encode("{\"@unknown\":\"eAE=\",\"n\":2}", null))
+                .hasMessageContaining("field n, which has a value already");
+        assertThat(schema.decode(ByteBuffer.wrap(schema.encode("{\"@unknown\":\"eAE=\"}", null))))
+                .isEqualTo("{\"n\":1}");
+    }
+
     @Test
     void writesAndReadsMessageIndexes() throws Exception {
         assertThat(order.encode("{}", null)).containsExactly(0);
