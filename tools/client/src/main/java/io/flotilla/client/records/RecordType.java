@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,6 +28,12 @@ public enum RecordType {
     HEX("two hex digits for each byte", "bytes", "bytearray", "bytebuffer");
 
     private static final Pattern UUID_TEXT = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+    /** Java's parsers also take its literals, such as {@code 5d} and {@code 0x1p3}. */
+    private static final Pattern DECIMAL =
+            Pattern.compile("[+-]?+(?<digits>\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
+
+    private static final Pattern NOT_FINITE = Pattern.compile("NaN|[+-]?Infinity");
 
     private final String allowed;
 
@@ -75,12 +82,12 @@ public enum RecordType {
                 case INT64 -> buffer.putLong(Long.parseLong(bare)).array();
                 case FLOAT -> {
                     float number = Float.parseFloat(bare);
-                    require(!Float.isInfinite(number) || bare.endsWith("Infinity"));
+                    require(spells(bare, number));
                     yield buffer.putFloat(number).array();
                 }
                 case DOUBLE -> {
                     double number = Double.parseDouble(bare);
-                    require(!Double.isInfinite(number) || bare.endsWith("Infinity"));
+                    require(spells(bare, number));
                     yield buffer.putDouble(number).array();
                 }
                 case BOOLEAN -> {
@@ -91,11 +98,25 @@ public enum RecordType {
                     require(UUID_TEXT.matcher(lower).matches());
                     yield lower.getBytes(UTF_8);
                 }
-                case HEX -> HexFormat.of().parseHex(lower.replaceAll("^0x|\\s", ""));
+                case HEX -> {
+                    String[] groups = lower.replaceFirst("^0x", "").split("\\s+", -1);
+                    require(Arrays.stream(groups).allMatch(group -> group.length() % 2 == 0));
+                    yield HexFormat.of().parseHex(String.join("", groups));
+                }
             };
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("'" + text + "' is not of type " + this + ", which takes " + allowed, e);
         }
+    }
+
+    /** Whether a text is a plain number that neither overflowed nor vanished when it was parsed. */
+    private static boolean spells(String text, double parsed) {
+        Matcher decimal = DECIMAL.matcher(text);
+        if (!decimal.matches()) {
+            return NOT_FINITE.matcher(text).matches();
+        }
+        return Double.isFinite(parsed)
+                && (parsed != 0 || decimal.group("digits").matches("[0.]+"));
     }
 
     private static void require(boolean valid) {

@@ -37,6 +37,8 @@ class RecordTypeTest {
     @ParameterizedTest
     @CsvSource({
         "INT64, ' +42 ', 42",
+        "DOUBLE, .5E1, 5.0",
+        "FLOAT, -0.e-99, -0.0",
         "BOOLEAN, TRUE, true",
         "HEX, 0x00 FF, 00ff",
         "UUID, 123E4567-E89B-12D3-A456-426614174000, 123e4567-e89b-12d3-a456-426614174000"
@@ -52,6 +54,13 @@ class RecordTypeTest {
         "INT64, ''",
         "FLOAT, 1e39",
         "DOUBLE, 1e309",
+        "DOUBLE, 5d",
+        "DOUBLE, 0x1p3",
+        "DOUBLE, 1e-400",
+        "FLOAT, 5F",
+        "FLOAT, 1e-46",
+        "INT64, 5L",
+        "HEX, 1 2",
         "BOOLEAN, yes",
         "UUID, 1-1-1-1-1",
         "HEX, abc"
