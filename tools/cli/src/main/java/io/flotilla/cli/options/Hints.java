@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * Adds the options that chose a command's cluster to the commands that it suggests, so that those reach the same cluster. Brokers and
  * libraries write most hints and cannot know the options, so this finds {@code flotilla COMMAND} in the text, by the tree of commands.
+ * A name or key may look the same, so a command counts only where the text introduces it as one, and never within what the user typed.
  */
 @NullMarked
 public final class Hints {
@@ -24,9 +25,13 @@ public final class Hints {
     private static final List<String> OPTIONS =
             List.of("--bootstrap", "--command-config", Target.DIR, PROFILE, "--registry");
 
+    /** What stands before a suggested command. */
+    private static final String LEAD = "(?<=^| {2}|`|bin/|[:;] |\\b(?:see|[Uu]se) )";
+
     /** The words after the program's name, unless that command names a cluster already. */
     private static final Pattern COMMAND = Pattern.compile(
-            "(?<![\\w.-])flotilla((?: [a-z][a-z-]*+){1,3}+)(?![^`;\\n]* (?:" + String.join("|", OPTIONS) + ") )");
+            LEAD + "flotilla((?: [a-z][a-z-]*+){1,3}+)(?![^`;\\n]* (?:" + String.join("|", OPTIONS) + ") )",
+            Pattern.MULTILINE);
 
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+=:,./-]+");
 
@@ -80,8 +85,21 @@ public final class Hints {
                 || given.containsKey(Target.DIR)
                 || isClusterPreselected(command);
         return isNeeded
-                ? COMMAND.matcher(text).replaceAll(match -> Matcher.quoteReplacement(withOptions(match)))
+                ? COMMAND.matcher(text)
+                        .replaceAll(match ->
+                                Matcher.quoteReplacement(isTyped(text, match) ? match.group() : withOptions(match)))
                 : text;
+    }
+
+    /** Whether a match begins within a repetition of one of the command's arguments. */
+    private boolean isTyped(String text, MatchResult match) {
+        return command.commandLine().getParseResult().matchedArgs().stream()
+                .flatMap(argument -> argument.stringValues().stream())
+                .filter(value -> value.contains("flotilla "))
+                .anyMatch(value -> {
+                    int start = text.lastIndexOf(value, match.start());
+                    return start >= 0 && start + value.length() > match.start();
+                });
     }
 
     private String withOptions(MatchResult match) {

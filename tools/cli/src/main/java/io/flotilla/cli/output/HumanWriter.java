@@ -34,6 +34,12 @@ public final class HumanWriter extends PrintWriter {
         return out instanceof HumanWriter human ? human.document : out;
     }
 
+    /** Prints a line of names or other data, in which nothing is a suggested command. */
+    public static void printData(PrintWriter out, String line) {
+        out.write(out instanceof HumanWriter ? Escapes.line(line) : line);
+        out.println();
+    }
+
     @Override
     public void print(@Nullable String text) {
         super.print(Escapes.line(hints.apply(String.valueOf(text))));

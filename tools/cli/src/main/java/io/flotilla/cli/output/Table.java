@@ -43,7 +43,7 @@ public final class Table {
                         .append(" ".repeat(widths[i] - row.get(i).length()))
                         .append(GAP);
             }
-            out.println(line.toString().stripTrailing());
+            HumanWriter.printData(out, line.toString().stripTrailing());
         }
     }
 }
