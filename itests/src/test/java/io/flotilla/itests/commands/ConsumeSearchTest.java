@@ -45,12 +45,13 @@ final class ConsumeSearchTest {
                     producer.commitTransaction();
                 }
             }
-            String committed = "consume last-txn --isolation read_committed --last ";
+            String committed = "consume last-txn --last ";
             Await.untilAsserted(() -> assertThat(cli.out(committed + "1 -e")).isEqualTo("c\n"));
             assertThat(cli.out(committed + "2 -e")).isEqualTo("b\nc\n");
             assertThat(cli.out(committed + "4 -e")).isEqualTo("a\nb\nc\n");
-            assertThat(cli.out("consume last-txn --last 3 -e")).isEqualTo("c\naborted\nopen\n");
-            assertThat(cli.out("consume last-txn --last 2 -e --json --search abort")
+            assertThat(cli.out("consume last-txn --isolation read_uncommitted --last 3 -e"))
+                    .isEqualTo("c\naborted\nopen\n");
+            assertThat(cli.out("consume last-txn --isolation read_uncommitted --last 2 -e --json --search abort")
                             .lines())
                     .singleElement()
                     .asString()

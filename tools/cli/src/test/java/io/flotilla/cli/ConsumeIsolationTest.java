@@ -40,9 +40,9 @@ class ConsumeIsolationTest extends CommandFixture {
     }
 
     @Test
-    void readCommittedSkipsAbortedRecordsAndMarkers() throws IOException {
+    void theDefaultSkipsAbortedRecordsAndMarkers() throws IOException {
         try (FakeKafka kafka = broker()) {
-            assertThat(flotilla("consume", "t", "--isolation", "read_committed", "-n", "4", "-b", kafka.bootstrap()))
+            assertThat(flotilla("consume", "t", "-n", "4", "-b", kafka.bootstrap()))
                     .isZero();
             assertThat(out().lines()).containsExactly("committed", "interleaved", "after", "last");
             assertThat(kafka.requests(ListOffsetsRequest.class))
@@ -52,9 +52,19 @@ class ConsumeIsolationTest extends CommandFixture {
     }
 
     @Test
-    void theDefaultPrintsAbortedRecordsButNoMarkers() throws IOException {
+    void readUncommittedPrintsAbortedRecordsButNoMarkers() throws IOException {
         try (FakeKafka kafka = broker()) {
-            assertThat(flotilla("consume", "t", "-n", "7", "-f", "%o ", "-b", kafka.bootstrap()))
+            assertThat(flotilla(
+                            "consume",
+                            "t",
+                            "--isolation",
+                            "read_uncommitted",
+                            "-n",
+                            "7",
+                            "-f",
+                            "%o ",
+                            "-b",
+                            kafka.bootstrap()))
                     .isZero();
             assertThat(out()).isEqualTo("0 2 3 4 7 9 11 ");
         }

@@ -106,7 +106,9 @@ class RecordTypesTest {
         assertThat(consume(topic + " --key-type int64 --search 42 -f %p:%k=%s;"))
                 .matches("(\\d):42=customer;\\1:42=;");
 
-        produce("42:\n43:\n", topic + " -k : -Z");
+        assertThat(run("42:\n", "produce " + topic + " -k : -Z")).isOne();
+        assertThat(err()).contains("line 1: key '42' is text", "use --key-type int64");
+        produce("42:\n43:\n", topic + " -k : -Z --key-type string");
         assertThat(err()).containsOnlyOnce("warning").contains("key '42' is text", "use --key-type int64");
 
         assertThat(consume(topic + " --key-type int64 -f %k;")).contains("0x3432;");

@@ -160,7 +160,7 @@ class SchemaCommandsTest {
     }
 
     @Test
-    void aUserWhoMayOnlyWriteProducesWithoutTheChecksThatNeedRights() throws IOException {
+    void aUserWhoMayOnlyWriteIsRefusedOnlyWhatCannotBeChecked() throws IOException {
         run("topic create dropbox --partitions 6").ok();
         pipe("a:1\nb:1\nc:1\n", "produce dropbox -k : --partitioner librdkafka").ok();
         run("acl create --user alice --topic dropbox --operation write").ok();
@@ -169,10 +169,12 @@ class SchemaCommandsTest {
                 Files.readString(admin).replace("admin", "alice").replace("secret", "wonder"));
         Await.until("alice may write", () -> as(alice, "", "produce dropbox").code() == 0);
 
-        assertThat(as(alice, "a:\n", "produce dropbox -k : -Z").err()).isEqualTo("Wrote 1 record to dropbox\n");
+        assertThat(as(alice, "a:2\n", "produce dropbox -k :").err()).isEqualTo("Wrote 1 record to dropbox\n");
+        assertThat(as(alice, "a:\n", "produce dropbox -k : -Z").failed()).contains("name the partition", "READ");
+        as(alice, "a:\n", "produce dropbox -k : -Z --partition 0").ok();
         assertThat(as(alice, "{\"value\": 1, \"timestamp\": 5}", "produce dropbox --json")
-                        .err())
-                .contains("default retention", "Wrote 1");
+                        .failed())
+                .contains("default retention", "DESCRIBE_CONFIGS");
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -106,11 +107,15 @@ class WriteWarningsTest {
             quick.abortTransaction();
             begin(quick, "last");
 
-            assertThat(read("payments", "")).isEqualTo("plain\naborted\npaid\nlate\nopen\nlast\n");
-            String dump = read("payments", " --json");
+            Run stable = ok("", "consume payments --from-beginning --until-end");
+            assertThat(stable.out()).isEqualTo("plain\npaid\n");
+            assertThat(stable.err()).contains("payments-0", "an open transaction holds back");
+            String all = " --isolation read_uncommitted";
+            assertThat(read("payments", all)).isEqualTo("plain\naborted\npaid\nlate\nopen\nlast\n");
+            String dump = read("payments", " --json" + all);
             assertThat(dump.lines().map(line -> line.replaceAll(".*\"transaction\": ?\"(\\w+)\".*|.+", "$1")))
                     .containsExactly("", "aborted", "", "aborted", "open", "open");
-            assertThat(ok("", "consume payments --from-beginning --json -g g -n 6")
+            assertThat(ok("", "consume payments --from-beginning --json -g g -n 6" + all)
                             .out())
                     .isEqualTo(dump);
             Run copy = run(dump, "produce early --json");
@@ -125,26 +130,58 @@ class WriteWarningsTest {
     }
 
     @Test
-    void tombstonesWarnUnlessTheyFollowThePartitionerOfTheirKeys() {
-        String keys = IntStream.range(0, 60).mapToObj(i -> "user-" + i + ":\n").collect(Collectors.joining());
+    void recordsFollowThePartitionerOfTheTopicsKeys() {
         ok("", "topic create users --partitions 6");
-        assertThat(ok(keys.replace(":", ":v"), "produce users -k : --partitioner consistent_random")
-                        .err())
-                .doesNotContain("warning");
-        assertThat(ok(keys, "produce users -k : -Z --partitioner librdkafka").err())
-                .doesNotContain("warning");
-        assertThat(tombstoneInConsole("librdkafka"))
-                .contains("Produced a record")
-                .doesNotContain("Warning:");
+        ok(keys("v"), "produce users -k : --partitioner consistent_random");
+
+        assertThat(ok(keys("w"), "produce users -k :").err()).isEqualTo("Wrote 60 records to users\n");
+        assertThat(inConsole("users", "key=user-1&value=x")).doesNotContain("Warning:");
         assertThat(read("users", " -f %p/%k\\n").lines().distinct()).hasSize(60);
-        assertThat(ok(keys, "produce users -k : -Z").err())
+
+        assertThat(ok("user-1:y\n", "produce users -k : --partitioner java").err())
                 .containsOnlyOnce("warning")
                 .contains("--partitioner librdkafka");
-        assertThat(tombstoneInConsole("java")).contains("choose the partitioner librdkafka");
+        assertThat(inConsole("users", "key=user-1&value=x&partitioner=java"))
+                .contains("choose the partitioner librdkafka");
     }
 
-    private static String tombstoneInConsole(String partitioner) {
-        String next = visitor.submit("/topics/users/records", "key=user-1&tombstone=1&partitioner=" + partitioner)
+    @Test
+    void aTombstoneGoesWhereItsKeyIsAndNowhereElse() {
+        ok("", "topic create people --partitions 3 -c cleanup.policy=compact");
+        ok(keys("old"), "produce people -k : --partitioner librdkafka");
+        ok("", "topic alter people --partitions 7 --yes");
+        Await.until(
+                "the partition is there",
+                () -> run(keys("stray"), "produce people -k : --partition 6").code() == 0);
+        ok(keys("new"), "produce people -k : --partitioner java");
+
+        assertThat(inConsole("people", "key=user-1&tombstone=1&partitioner=java"))
+                .contains("The tombstone also went to");
+        assertThat(lastValues("people"))
+                .hasEntrySatisfying("6/user-1", value -> assertThat(value).isEmpty());
+        Set<String> places = lastValues("people").keySet();
+        ok(keys(""), "produce people -k : -Z --partitioner java");
+
+        assertThat(lastValues("people")).containsOnlyKeys(places);
+        assertThat(lastValues("people").values()).containsOnly("");
+    }
+
+    private static String keys(String value) {
+        return IntStream.range(0, 60)
+                .mapToObj(i -> "user-" + i + ":" + value + "\n")
+                .collect(Collectors.joining());
+    }
+
+    /** By partition and key; a tombstone's is empty. */
+    private static Map<String, String> lastValues(String topic) {
+        return read(topic, " -f %p/%k=%s\\n")
+                .lines()
+                .map(line -> line.split("=", -1))
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (older, newer) -> newer));
+    }
+
+    private static String inConsole(String topic, String form) {
+        String next = visitor.submit("/topics/" + topic + "/records", form)
                 .headers()
                 .firstValue("location")
                 .orElseThrow();
@@ -152,13 +189,17 @@ class WriteWarningsTest {
     }
 
     @Test
-    void warnsOnceOfRecordsThatHaveExpired() {
+    void refusesARecordThatWouldExpireAtOnce() {
         String fresh = "{\"value\": 1, \"timestamp\": " + System.currentTimeMillis() + "}\n";
-        assertThat(ok(fresh, "produce old --json").err()).doesNotContain("warning");
-        assertThat(ok(fresh + "{\"value\": 1, \"timestamp\": 5}\n".repeat(2), "produce old --json")
-                        .err())
-                .containsOnlyOnce("warning")
-                .contains("line 2", "retention");
+        String expired = "{\"value\": 2, \"timestamp\": 5}\n";
+
+        Run refused = run(fresh + expired + fresh, "produce old --json");
+        assertThat(refused.code()).isOne();
+        assertThat(refused.err()).contains("line 2", "retention.ms", "tail -n +2");
+        assertThat(read("old", "")).isEqualTo("1\n");
+
+        ok("", "topic create archive -c retention.ms=-1");
+        ok(expired, "produce archive --json");
     }
 
     @Test

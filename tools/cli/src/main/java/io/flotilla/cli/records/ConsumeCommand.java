@@ -119,9 +119,9 @@ public final class ConsumeCommand implements Runnable {
             paramLabel = "LEVEL",
             description = {
                 "read_committed skips aborted transactions and waits for open ones; read_uncommitted prints their records.",
-                "(default: read_uncommitted)"
+                "(default: read_committed)"
             })
-    private Isolation isolation = Isolation.READ_UNCOMMITTED;
+    private Isolation isolation = Isolation.READ_COMMITTED;
 
     @Option(
             names = "--rack",
@@ -396,10 +396,15 @@ public final class ConsumeCommand implements Runnable {
         List<TopicPartition> partitions = topics.stream()
                 .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
                 .toList();
+        // Before the stable ends, so that records which arrive in between do not look held back.
+        Map<TopicPartition, Long> written = untilEnd && isolation == Isolation.READ_COMMITTED
+                ? new Offsets(client).at(partitions, new Position.End(), Isolation.READ_UNCOMMITTED)
+                : Map.of();
         Map<TopicPartition, Long> ends = untilEnd || last != null || scan != null ? ends(client, partitions) : Map.of();
         fetcher.assign(last == null ? starts(client, partitions) : lastBefore(client, ends));
         if (untilEnd) {
             fetcher.stopAt(ends);
+            warnOfOpenTransactions(ends, written);
         }
         if (scan != null) {
             progress =
@@ -420,6 +425,14 @@ public final class ConsumeCommand implements Runnable {
             hideProgress();
         }
         reachedEnd = fetcher.isDone();
+    }
+
+    private void warnOfOpenTransactions(Map<TopicPartition, Long> stable, Map<TopicPartition, Long> written) {
+        stable.forEach((held, end) -> {
+            if (end < written.getOrDefault(held, end)) {
+                warn(held + " ends at offset " + end + " for now, where an open transaction holds back later records");
+            }
+        });
     }
 
     /** @param exact whether a missing offset is a failure, as the user's own is */

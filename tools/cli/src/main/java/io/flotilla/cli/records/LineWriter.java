@@ -7,6 +7,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,8 @@ final class LineWriter {
         /** Returns the text of the record that starts with this line, reading further lines if it spans several. */
         byte[] complete(byte[] line) throws IOException;
 
-        /** Returns null for text that is skipped. */
-        @Nullable
-        NewRecord record(byte[] text, long line);
+        /** Returns none for text that is skipped, and several for a tombstone whose key is in several partitions. */
+        List<NewRecord> records(byte[] text, long line);
     }
 
     LineWriter(LineReader lines, Producer producer, Interruption interruption) {
@@ -79,11 +79,11 @@ final class LineWriter {
                 // Ctrl-C also ends the program that writes the input, which may cut its last line short.
                 KafkaClient.pause(SIGNAL_MS);
             }
-            NewRecord record = parser.record(text, taken + 1);
+            List<NewRecord> records = parser.records(text, taken + 1);
             if (!interruption.take(lines.count())) {
                 return;
             }
-            if (record != null) {
+            for (NewRecord record : records) {
                 producer.add(record, taken + 1);
             }
             taken = lines.count();

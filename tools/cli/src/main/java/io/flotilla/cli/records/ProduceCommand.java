@@ -4,7 +4,9 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.admin.TimeRetention;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.records.KeyPlacement;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.Producer;
@@ -19,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,6 +46,8 @@ import picocli.CommandLine.TypeConversionException;
             "2:wrong usage"
         })
 public final class ProduceCommand implements Runnable {
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final InputStream in;
 
     @Spec
@@ -70,9 +74,9 @@ public final class ProduceCommand implements Runnable {
     @Option(
             names = "--partitioner",
             paramLabel = "NAME",
-            description = "Hash keys like the topic's other producers: java (the default), or librdkafka for kcat and"
-                    + " Confluent's Python, Go and .NET clients.")
-    private Partitioning partitioning = Partitioning.JAVA;
+            description = "Hash keys like java, or like librdkafka for kcat and Confluent's Python, Go and .NET clients"
+                    + " (default: as the topic's newest keys were hashed, or else java).")
+    private Partitioning partitioning;
 
     @Option(
             names = "--whole",
@@ -124,6 +128,12 @@ public final class ProduceCommand implements Runnable {
     /** The records of aborted transactions that were skipped. */
     private long aborted;
 
+    /** The copies of tombstones for further partitions. */
+    private long copies;
+
+    /** When the search for the keys of tombstones began or last showed its progress; null before. */
+    private Long progressNanos;
+
     public ProduceCommand(InputStream in) {
         this.in = in;
     }
@@ -164,8 +174,8 @@ public final class ProduceCommand implements Runnable {
         try (KafkaClient client = cluster.connect()) {
             if (whole) {
                 WholeFiles wholes = new WholeFiles(files, in, bytes -> parse(bytes, 1));
-                produce(client, (producer, check) -> {
-                    wholes.write(producer, record -> check.accept(record, 1));
+                produce(client, (producer, placer) -> {
+                    wholes.write(producer, record -> placer.place(record, 1));
                     return true;
                 });
             } else {
@@ -222,10 +232,10 @@ public final class ProduceCommand implements Runnable {
         if (first != null && (input.isParsed() || !encodings.isEmpty())) {
             parse(first, 1);
         }
-        produce(client, (producer, check) -> {
+        produce(client, (producer, placer) -> {
             try (Interruption interruption =
                     new Interruption(text -> text.lines().forEach(one -> say("flotilla: " + one)))) {
-                new LineWriter(lines, producer, interruption).write(first, checking(lines, check));
+                new LineWriter(lines, producer, interruption).write(first, checking(lines, placer));
                 return !interruption.isStopping();
             }
         });
@@ -233,36 +243,64 @@ public final class ProduceCommand implements Runnable {
 
     /** Where the records come from. */
     private interface Source {
-        /** Writes them all, each after the check has seen it and its line. Returns false if a signal ended that. */
-        boolean write(Producer producer, ObjLongConsumer<NewRecord> check);
+        /** Writes them all, each as the placer returns it. Returns false if a signal ended that. */
+        boolean write(Producer producer, Placer placer);
+    }
+
+    /** Checks the record of a line, and returns what to write for it. */
+    private interface Placer {
+        List<NewRecord> place(NewRecord record, long line);
     }
 
     private void produce(KafkaClient client, Source source) {
         boolean isNew = !new Topics(client).exists(topic);
         try (Producer producer = new Producer(client, topic, acks.code, compression)) {
-            producer.partitionBy(partitioning);
             if (isNew) {
                 say("Created topic " + topic + " with " + Amounts.count(producer.partitions(), "partition")
                         + ", because it did not exist");
             }
-            TopicCheck topicCheck = new TopicCheck(client, producer, topic, partitioning, input.keyType(), this::warn);
+            KeyPlacement placement = new KeyPlacement(client, producer, topic, partitioning, this::showSearch);
+            TopicCheck topicCheck = new TopicCheck(placement, input, () -> retention(client, producer), this::warn);
             boolean complete;
             try (SubjectCheck subjectCheck = new SubjectCheck(topic, () -> registry.find(cluster), this::warn)) {
                 complete = source.write(producer, (record, line) -> {
                     subjectCheck.check(record, line);
                     topicCheck.check(record, line);
+                    List<NewRecord> placed = placement.place(record);
+                    copies += placed.size() - 1;
+                    return placed;
                 });
             }
             if (aborted > 0) {
                 warn("skipped " + Amounts.count(aborted, "record") + " of aborted transactions");
             }
             if (complete) {
-                say("Wrote " + Amounts.count(producer.acknowledged(), "record") + " to " + topic);
+                say("Wrote " + Amounts.count(producer.acknowledged(), "record") + " to " + topic
+                        + (copies == 0
+                                ? ""
+                                : ", including " + Amounts.count(copies, "tombstone")
+                                        + " for keys that are in other partitions too"));
             }
         }
     }
 
-    private LineWriter.Parser checking(LineReader lines, ObjLongConsumer<NewRecord> check) {
+    private TimeRetention retention(KafkaClient client, Producer producer) {
+        // The question shares the producer's connections.
+        producer.flush();
+        return TimeRetention.of(client, topic);
+    }
+
+    private void showSearch(int percent) {
+        long now = System.nanoTime();
+        if (progressNanos == null) {
+            progressNanos = now;
+        } else if (now - progressNanos >= PROGRESS_NANOS) {
+            progressNanos = now;
+            say("Searching " + topic + " for the partitions that hold each key: " + percent + "%");
+        }
+    }
+
+    private LineWriter.Parser checking(LineReader lines, Placer placer) {
         return new LineWriter.Parser() {
             private boolean watchesForFragments = !encode && input.splitsJson();
 
@@ -272,11 +310,11 @@ public final class ProduceCommand implements Runnable {
             }
 
             @Override
-            public NewRecord record(byte[] text, long line) {
+            public List<NewRecord> records(byte[] text, long line) {
                 NewRecord record = parse(text, line);
                 if (record == null) {
                     aborted += TextLines.isBlank(text) ? 0 : 1;
-                    return null;
+                    return List.of();
                 }
                 if (watchesForFragments && record.value() != null && JsonLines.isUnfinished(record.value())) {
                     watchesForFragments = false;
@@ -285,8 +323,7 @@ public final class ProduceCommand implements Runnable {
                                     + " starts JSON that it does not finish, but each line becomes a record of its own;"
                                     + " write the input as one record with --whole, or put each document on one line with `jq -c .`");
                 }
-                check.accept(record, line);
-                return record;
+                return placer.place(record, line);
             }
         };
     }

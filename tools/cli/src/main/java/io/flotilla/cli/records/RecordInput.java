@@ -37,7 +37,8 @@ final class RecordInput {
     @Option(
             names = {"-Z", "--tombstones"},
             description =
-                    "Write an empty value as null, which deletes its key from a compacted topic. Needs -k or --key.")
+                    "Write an empty value as null, which deletes its key from each partition of a compacted topic that holds it."
+                            + " Needs -k or --key.")
     private boolean tombstones;
 
     @Option(
@@ -126,6 +127,11 @@ final class RecordInput {
 
     RecordType keyType() {
         return typesByPart.getOrDefault("key", RecordType.STRING);
+    }
+
+    /** Whether {@code --tombstones} takes keys as text only because the user named no type. */
+    boolean deletesUntypedKeys() {
+        return tombstones && types.of(true) == null;
     }
 
     private boolean valueIsText() {

@@ -1,13 +1,10 @@
 package io.flotilla.cli.records;
 
+import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.client.admin.TimeRetention;
-import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.records.KeySample;
+import io.flotilla.client.records.KeyPlacement;
 import io.flotilla.client.records.NewRecord;
-import io.flotilla.client.records.Partitioning;
-import io.flotilla.client.records.Producer;
-import io.flotilla.client.records.RecordType;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,96 +12,78 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Warns once each of a key unlike the topic's, of records that will miss their keys' partitions, and of expired ones. For one thread. */
+/**
+ * Refuses a record that would expire at once, and a tombstone whose key seems to lack its type. Warns once each of another key that is
+ * unlike the topic's, and of a partitioner that is. For one thread.
+ */
 @NullMarked
 final class TopicCheck {
-    private static final long TIMEOUT_MS = 2_000;
-
-    private final KafkaClient client;
-    private final Producer producer;
-    private final String topic;
-    private final Partitioning partitioning;
-    private final RecordType keyType;
+    private final KeyPlacement placement;
+    private final RecordInput input;
+    private final Supplier<TimeRetention> readRetention;
     private final Consumer<String> warnings;
-    private @Nullable KeySample sample;
     private @Nullable TimeRetention retention;
     private boolean warnedOfType;
-    private boolean checkedKeys;
-    private boolean warnedOfKeys;
-    private boolean checkedTombstones;
-    private boolean warnedOfAge;
+    private boolean checkedPartitioner;
 
     TopicCheck(
-            KafkaClient client,
-            Producer producer,
-            String topic,
-            Partitioning partitioning,
-            RecordType keyType,
+            KeyPlacement placement,
+            RecordInput input,
+            Supplier<TimeRetention> readRetention,
             Consumer<String> warnings) {
-        this.client = client;
-        this.producer = producer;
-        this.topic = topic;
-        this.partitioning = partitioning;
-        this.keyType = keyType;
+        this.placement = placement;
+        this.input = input;
+        this.readRetention = readRetention;
         this.warnings = warnings;
     }
 
-    /** Takes a record before the producer does. */
+    /**
+     * Takes a record before the producer does.
+     *
+     * @throws CommandException naming the line
+     */
     void check(NewRecord record, long line) {
-        byte[] key = record.key();
-        if (key != null && !warnedOfType) {
-            Optional<String> warning = sample().typeWarning(key, keyType, record.value() == null, "use --key-type");
-            warning.map(Escapes::line).ifPresent(warnings);
-            warnedOfType = warning.isPresent();
-        }
-        if (key != null && record.partition() == null && producer.partitions() > 1) {
-            checkKeys(record.value() == null);
-        }
         Long timestamp = record.timestamp();
-        if (timestamp != null && !warnedOfAge) {
+        if (timestamp != null) {
             checkAge(timestamp, line);
         }
-    }
-
-    private void checkKeys(boolean tombstone) {
-        if (warnedOfKeys || checkedTombstones || (checkedKeys && !tombstone)) {
+        byte[] key = record.key();
+        if (key == null) {
             return;
         }
-        checkedKeys = true;
-        Optional<String> warning = sample().warning(partitioning, tombstone, "use --partitioner");
-        warning.ifPresent(warnings);
-        warnedOfKeys = warning.isPresent();
-        checkedTombstones = tombstone;
+        checkType(key, record.value() == null, line);
+        if (!checkedPartitioner) {
+            checkedPartitioner = true;
+            placement.warning(record, "use --partitioner").ifPresent(warnings);
+        }
     }
 
-    private KeySample sample() {
-        if (sample == null) {
-            sample = ask(() -> KeySample.of(client, topic));
+    private void checkType(byte[] key, boolean tombstone, long line) {
+        boolean mustFit = tombstone && input.deletesUntypedKeys();
+        if (warnedOfType && !mustFit) {
+            return;
         }
-        return sample;
+        Optional<String> mismatch = placement
+                .sample()
+                .typeWarning(key, input.keyType(), tombstone, "use --key-type")
+                .map(Escapes::line);
+        if (mismatch.isPresent() && mustFit) {
+            throw new CommandException(
+                    "line " + line + ": " + mismatch.get() + ". To write it as it is, use --key-type string");
+        }
+        mismatch.ifPresent(warnings);
+        warnedOfType |= mismatch.isPresent();
     }
 
     private void checkAge(long timestamp, long line) {
         if (retention == null) {
-            retention = ask(() -> TimeRetention.of(client, topic));
+            retention = readRetention.get();
         }
         if (retention.hasExpired(timestamp, System.currentTimeMillis())) {
-            warnedOfAge = true;
-            warnings.accept(
-                    "the timestamp of line %d, %s, is %s. Raise the topic's retention.ms, or load the records without timestamps"
+            throw new CommandException(
+                    ("the timestamp of line %d, %s, is %s. Raise the topic's retention.ms, or give the"
+                                    + " records the present time with `jq -c 'del(.timestamp)'`")
                             .formatted(line, Instant.ofEpochMilli(timestamp), retention.consequence()));
-        }
-    }
-
-    private <T> T ask(Supplier<T> question) {
-        // The question shares the producer's connections.
-        producer.flush();
-        int usual = client.timeoutMs();
-        client.setTimeoutMs(TIMEOUT_MS);
-        try {
-            return question.get();
-        } finally {
-            client.setTimeoutMs(usual);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +38,14 @@ final class WholeFiles {
     }
 
     /** Waits for each record before it sends the next, so that a failure leaves no gap. */
-    void write(Producer producer, Consumer<NewRecord> check) {
+    void write(Producer producer, Function<NewRecord, List<NewRecord>> placer) {
         for (int i = 0; i < Math.max(1, files.size()); i++) {
             try {
                 NewRecord record = i == 0 ? first : read(files.get(i));
                 if (record != null) {
-                    check.accept(record);
-                    producer.add(record, i + 1);
+                    for (NewRecord placed : placer.apply(record)) {
+                        producer.add(placed, i + 1);
+                    }
                     producer.flush();
                 }
             } catch (ClientException | CommandException e) {

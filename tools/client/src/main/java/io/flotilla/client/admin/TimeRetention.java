@@ -19,12 +19,15 @@ import org.jspecify.annotations.NullMarked;
 public record TimeRetention(String topic, long ms, String holders, boolean assumed) {
     private static final long DEFAULT_MS = TimeUnit.DAYS.toMillis(7);
 
-    /** Reads the topic's settings. If no broker answers, no record counts as expired. */
+    /** Reads the topic's settings. Throws a {@link ClientException} if no broker answers. */
     public static TimeRetention of(KafkaClient client, String topic) {
         try {
             return of(topic, new Configs(client).values(Configs.Resource.TOPIC, topic));
         } catch (ClientException e) {
-            return new TimeRetention(topic, e.isDenial() ? DEFAULT_MS : -1, "", true);
+            if (e.isDenial()) {
+                return new TimeRetention(topic, DEFAULT_MS, "", true);
+            }
+            throw e;
         }
     }
 
@@ -48,7 +51,8 @@ public record TimeRetention(String topic, long ms, String holders, boolean assum
         String older = "older than the %sretention of topic %s (%s)"
                 .formatted(assumed ? "default " : "", topic, Amounts.duration(Duration.ofMillis(ms)));
         if (assumed) {
-            return older + ", and this user may not read its settings; brokers may delete such records within minutes";
+            return older
+                    + ", and this user needs DESCRIBE_CONFIGS to learn the real one; brokers may delete such records within minutes";
         }
         return holders.isEmpty()
                 ? older + "; brokers may delete such records within minutes"

@@ -387,7 +387,7 @@ public final class Redrive implements AutoCloseable {
         }
         if (targetKeys != null) {
             targetKeys
-                    .warning(options.partitioning(), false, "use flotilla group redrive --partitioner")
+                    .warning(options.partitioning(), "use flotilla group redrive --partitioner")
                     .ifPresent(warning -> cautions.add("Warning: " + warning + "."));
         }
         if (aborted != null && aborted.gaveUp()) {

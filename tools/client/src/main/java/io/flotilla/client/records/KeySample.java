@@ -24,7 +24,7 @@ public final class KeySample {
     private static final int MAX_RECORDS = 200;
     private static final int MAX_KEY_BYTES = 1 << 10;
     private static final int MAX_BYTES = 1 << 20;
-    private static final int MAX_MILLIS = 500;
+    private static final int MAX_MILLIS = 2_000;
 
     private final String topic;
     private final int partitions;
@@ -114,48 +114,51 @@ public final class KeySample {
                                         : choose + " " + usual.types()));
     }
 
-    /**
-     * Returns a warning if a tenth or more of the keys are not where a partitioner puts them.
-     *
-     * @param tombstone whether the record must reach the older records of its key. For any other record, only a cause that the choice
-     *     of the partitioner removes is worth a warning
-     * @param choose what the user types or does before the name of a partitioner
-     */
-    public Optional<String> warning(Partitioning used, boolean tombstone, String choose) {
-        List<Key> misplaced =
-                keys.stream().filter(key -> !key.fits(used, partitions)).toList();
-        if (misplaced.isEmpty() || misplaced.size() * 10 < keys.size()) {
-            return Optional.empty();
-        }
-        String fact = "the %s partitioner does not match %d of %s in topic %s, so %s"
-                .formatted(
-                        used,
-                        misplaced.size(),
-                        Amounts.count(keys.size(), "sampled key"),
-                        topic,
-                        tombstone
-                                ? "tombstones may miss their keys"
-                                : "a key's records may go to different partitions");
-        Partitioning other = used.other();
-        String advice = fact + "; the " + other + " partitioner matches them: " + choose + " " + other;
-        if (explains(misplaced, other, partitions)) {
-            return Optional.of(advice);
-        }
-        boolean grew = IntStream.range(1, partitions).anyMatch(earlier -> explains(misplaced, used, earlier));
-        if (!grew && IntStream.range(2, partitions).anyMatch(earlier -> explains(misplaced, other, earlier))) {
-            return Optional.of(advice + ". The topic also had fewer partitions, and older keys stay where they were");
-        }
-        String cause = grew
-                ? "the topic seems to have had fewer partitions"
-                : "their producer chose partitions in its own way";
-        return tombstone ? Optional.of(fact + "; " + cause + ", so name each key's partition") : Optional.empty();
+    /** Returns the partitioner that evidently placed the keys, also before partitions were added. In doubt, that is Java's. */
+    public Partitioning partitioning() {
+        return prevails(Partitioning.LIBRDKAFKA) ? Partitioning.LIBRDKAFKA : Partitioning.JAVA;
     }
 
-    /** Whether nine in ten keys fit a partitioner, with the present or an earlier number of partitions. */
-    private boolean explains(List<Key> misplaced, Partitioning partitioning, int earlier) {
-        long fitting = misplaced.stream()
-                .filter(key -> key.fits(partitioning, partitions) || key.fits(partitioning, earlier))
-                .count();
-        return fitting * 10 >= misplaced.size() * 9L;
+    /**
+     * Returns a warning if the keys evidently follow another partitioner.
+     *
+     * @param choose what the user types or does before the name of a partitioner
+     */
+    public Optional<String> warning(Partitioning used, String choose) {
+        Partitioning other = used.other();
+        if (!prevails(other)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the %s partitioner does not match %d of %s in topic %s, so a key's records may go to different partitions; %s %s"
+                        .formatted(
+                                used,
+                                misplaced(used),
+                                Amounts.count(keys.size(), "sampled key"),
+                                topic,
+                                choose,
+                                other));
+    }
+
+    private boolean prevails(Partitioning one) {
+        long explained = explained(one);
+        boolean explainsMore = explained > explained(one.other()) && 2 * explained > keys.size();
+        // Among a few keys, some earlier number of partitions explains anything.
+        boolean aloneFitsNow = misplaced(one) == 0 && misplaced(one.other()) > 0;
+        return explainsMore || aloneFitsNow;
+    }
+
+    private long misplaced(Partitioning partitioning) {
+        return keys.stream().filter(key -> !key.fits(partitioning, partitions)).count();
+    }
+
+    /** Counts the keys that fit a partitioner with the present number of partitions, or with the earlier one that suits it best. */
+    private long explained(Partitioning partitioning) {
+        return IntStream.rangeClosed(1, partitions)
+                .mapToLong(earlier -> keys.stream()
+                        .filter(key -> key.fits(partitioning, partitions) || key.fits(partitioning, earlier))
+                        .count())
+                .max()
+                .orElse(0);
     }
 }

@@ -271,7 +271,7 @@ public final class Producer implements AutoCloseable {
     }
 
     private static long[] sorted(Stream<long[]> numbers) {
-        return numbers.flatMapToLong(Arrays::stream).sorted().toArray();
+        return numbers.flatMapToLong(Arrays::stream).sorted().distinct().toArray();
     }
 
     /** Throws away what was added and not acknowledged. */

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class KeySampleTest {
     private final Map<Integer, List<byte[]>> keys = new HashMap<>();
@@ -27,8 +26,12 @@ class KeySampleTest {
         }
     }
 
-    private String warning(Partitioning used, boolean tombstone) {
-        return new KeySample("t", 6, keys).warning(used, tombstone, "use").orElse("");
+    private String warning(Partitioning used) {
+        return new KeySample("t", 6, keys).warning(used, "use").orElse("");
+    }
+
+    private Partitioning evident() {
+        return new KeySample("t", 6, keys).partitioning();
     }
 
     @Test
@@ -44,23 +47,25 @@ class KeySampleTest {
 
     @ParameterizedTest
     @EnumSource(Partitioning.class)
-    void namesTheOtherPartitionerOnlyIfThatWroteKeys(Partitioning used) {
-        assertThat(warning(used, true)).isEmpty();
-        write(60, used, 6);
-        assertThat(warning(used, true)).isEmpty();
-        write(30, used.other(), 6);
-        assertThat(warning(used, false)).contains("of 90 sampled keys").endsWith("use " + used.other());
+    void followsThePartitionerOfMostKeysAndWarnsOfTheOther(Partitioning used) {
+        assertThat(evident()).isEqualTo(Partitioning.JAVA);
+        assertThat(warning(used)).isEmpty();
+        write(30, used, 6);
+        assertThat(evident()).isEqualTo(used);
+        assertThat(warning(used)).isEmpty();
+        write(90, used.other(), 6);
+        assertThat(evident()).isEqualTo(used.other());
+        assertThat(warning(used)).contains("of 120 sampled keys").endsWith("use " + used.other());
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 4})
-    void addedPartitionsConcernOnlyTombstones(int earlier) {
-        write(60, Partitioning.JAVA, earlier);
-        write(20, Partitioning.JAVA, 6);
-        assertThat(warning(Partitioning.JAVA, false)).isEmpty();
-        assertThat(warning(Partitioning.JAVA, true))
-                .contains("fewer partitions")
-                .doesNotContain("librdkafka");
+    @CsvSource({"JAVA, 1, 0", "JAVA, 3, 20", "JAVA, 4, 0", "LIBRDKAFKA, 1, 20", "LIBRDKAFKA, 3, 0", "LIBRDKAFKA, 4, 20"
+    })
+    void findsThePartitionerAlsoAfterPartitionsWereAdded(Partitioning used, int earlier, int newer) {
+        write(60, used, earlier);
+        write(newer, used, 6);
+        assertThat(evident()).isEqualTo(used);
+        assertThat(warning(used)).isEmpty();
     }
 
     @ParameterizedTest
@@ -106,11 +111,5 @@ class KeySampleTest {
             assertThat(sample.typeWarning(new byte[4], RecordType.INT32, true, "use"))
                     .isEmpty();
         }
-    }
-
-    @Test
-    void findsTheOtherPartitionerAlsoAfterPartitionsWereAdded() {
-        write(60, Partitioning.LIBRDKAFKA, 4);
-        assertThat(warning(Partitioning.JAVA, false)).contains("use librdkafka", "fewer partitions");
     }
 }

@@ -1,7 +1,8 @@
 package io.flotilla.console.records;
 
 import io.flotilla.broker.http.server.Response;
-import io.flotilla.client.records.KeySample;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.records.KeyPlacement;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.Producer;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Produces one record. */
 public final class ProduceForm {
     private static final short ACKS_ALL = -1;
+    private static final long MAX_SEARCH_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /** What the form offers. */
     public record Model(int partitions, EncodingChoices encodings) {}
@@ -51,38 +54,52 @@ public final class ProduceForm {
     }
 
     static Response produce(Visit visit, String topic, NewRecord record, RecordType keyType) {
-        Partitioning partitioning = partitioning(visit);
-        // Before the write, which would be part of the sample.
-        String warning = warnings(visit, topic, record, keyType);
+        Partitioning chosen = partitioning(visit);
+        long start = System.nanoTime();
+        String remarks;
         try (Producer producer = new Producer(visit.client(), topic, ACKS_ALL, Compression.NONE)) {
-            producer.partitionBy(partitioning);
-            producer.add(record);
+            KeyPlacement placement =
+                    new KeyPlacement(visit.client(), producer, topic, chosen, percent -> limitSearch(start));
+            List<NewRecord> placed = placement.place(record);
+            // Before the write, which would be part of the sample.
+            remarks = copies(placed.size() - 1) + warnings(placement, record, keyType);
+            placed.forEach(producer::add);
             producer.flush();
         }
         String types = Listing.numberTypes(visit).replaceFirst("&", "?");
-        return visit.done(Links.topic(topic) + "/records" + types, "Produced a record to " + topic + "." + warning);
+        return visit.done(Links.topic(topic) + "/records" + types, "Produced a record to " + topic + "." + remarks);
     }
 
-    private static String warnings(Visit visit, String topic, NewRecord record, RecordType keyType) {
+    private static void limitSearch(long startNanos) {
+        if (System.nanoTime() - startNanos > MAX_SEARCH_NANOS) {
+            throw Refusal.badInput("Nothing was written: the topic is too large to search here for the partitions that"
+                    + " hold the key. Name the partition, or use `flotilla produce --tombstones`.");
+        }
+    }
+
+    private static String copies(int count) {
+        return count == 0
+                ? ""
+                : " The tombstone also went to " + Amounts.count(count, "other partition") + " with its key.";
+    }
+
+    private static String warnings(KeyPlacement placement, NewRecord record, RecordType keyType) {
         byte[] key = record.key();
         if (key == null) {
             return "";
         }
-        KeySample sample = KeySample.of(visit.client(), topic);
-        boolean tombstone = record.value() == null;
-        Optional<String> misplaced = record.partition() == null
-                ? sample.warning(partitioning(visit), tombstone, "choose the partitioner")
-                : Optional.empty();
-        return Stream.of(sample.typeWarning(key, keyType, tombstone, "choose the key type"), misplaced)
+        return Stream.of(
+                        placement.sample().typeWarning(key, keyType, record.value() == null, "choose the key type"),
+                        placement.warning(record, "choose the partitioner"))
                 .flatMap(Optional::stream)
                 .map(text -> " Warning: " + text + ".")
                 .collect(Collectors.joining());
     }
 
-    private static Partitioning partitioning(Visit visit) {
+    private static @Nullable Partitioning partitioning(Visit visit) {
         String name = visit.text("partitioner");
         return name.isEmpty()
-                ? Partitioning.JAVA
+                ? null
                 : Partitioning.named(name)
                         .orElseThrow(() -> Refusal.badInput("'partitioner' must be java or librdkafka."));
     }
