@@ -28,6 +28,7 @@ data SavedOffsets versions 0 flexible 0+
   savedMs            int64 tag 0
   hasRewinds         bool  tag 1   # false from releases up to 0.4.0
   awaitsMarkers      bool  tag 2   # the rewinds also cover transactions whose markers are not saved. Since format version 8
+  position           int64 tag 3   # the coordinator's high watermark before it read them. Since format version 9
 
 # The part of the cluster metadata that does not depend on brokers. Since format version 5.
 data SavedCluster versions 0 flexible 0+
@@ -69,3 +70,6 @@ data SavedCut versions 0 flexible 0+
     offset           int64
     metadata         string
     shared           bool          # the start offset of a share group
+  positions          []Position tag 0  # of the coordinators that read those offsets
+    folder           string        # where the coordinator saves its SavedOffsets
+    highWatermark    int64         # after the read

@@ -8,7 +8,7 @@ request
   clusterId          string
   topicId            uuid
   checkCut           bool  tag 0   # find out whether a restore could split transactions, which reads the last records
-  superseded         bool  tag 1   # that restore prefers superseded histories, which have no cut
+  withoutCut         bool  tag 1   # that restore uses no cut: it takes superseded histories, or another name
 response
   errorCode          int16
   errorMessage       string? = null

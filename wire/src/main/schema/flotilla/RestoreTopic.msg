@@ -12,7 +12,7 @@ request
   newestOffsets      bool  tag 2   # do not rewind groups to the saved records
   keepExpired        bool  tag 3   # set retention.ms=-1
   supersededMs       int64 tag 4   # prefer the records, settings and offsets that were superseded at about this time
-  newestRecords      bool  tag 5   # ignore the cut, which can split transactions
+  atCut              bool  tag 5   # end at the backup's cut. The sender has checked the cut, and shows what it gives up
 response
   errorCode          int16
   errorMessage       string? = null

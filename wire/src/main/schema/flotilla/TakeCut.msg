@@ -10,6 +10,7 @@ response
   coordinators     []Coordinator   # steps 0, 1 and 3: those that took part
     topicId        uuid
     partition      int32
+    highWatermark  int64           # step 1: after the read
   offsets          []Offset        # step 1
     group          string
     topicId        uuid

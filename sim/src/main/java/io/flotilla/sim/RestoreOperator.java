@@ -123,7 +123,7 @@ final class RestoreOperator extends ScriptedCluster {
         createCoordinators();
         List<RestoreTopicResponse.Partition> partitions = new ArrayList<>();
         for (String topic : topicsOf(wanted)) {
-            var request = RestoreTopicRequest.builder()
+            var request = RestoreTopicRequest.builder().atCut(true)
                     .name(topic)
                     .clusterId(lost.clusterId())
                     .topicId(lost.topic(topic).id())

@@ -2,6 +2,9 @@ package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import org.junit.jupiter.params.provider.CsvSource;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
@@ -165,7 +168,7 @@ class RestoreAtCutTest {
                 .name(TOPIC)
                 .clusterId(origin.clusterId())
                 .topicId(origin.topicId())
-                .newestRecords(newestRecords)
+                .atCut(!newestRecords)
                 .build();
         RestoreTopicResponse response =
                 cluster.await(cluster.call(3, request, 0, RestoreTopicResponse.class, Function.identity()));
@@ -338,8 +341,6 @@ class RestoreAtCutTest {
         loseSource();
 
         assertThat(restoreAndRead()).containsExactly(0L, 1L, 2L, 3L);
-        cut.keptUntilMs(1);
-        assertThat(unfit()).contains("compaction may have removed");
     }
 
     @Test
@@ -392,6 +393,73 @@ class RestoreAtCutTest {
         loseSource();
 
         assertThat(restoreAndRead()).containsExactly(0L, 1L, 2L, 4L);
+    }
+
+    @ParameterizedTest(name = "tiered: {0}")
+    @ValueSource(booleans = {false, true})
+    void aPlainPartitionGetsItsTrimmedRecordsBackAndKeepsItsNewest(boolean tiered) {
+        startSource(tiered);
+        
+        keyed.put("plain", "trimmed before the cut");
+        trim(1);
+        keyed.put("plain", "trimmed after the cut");
+        takeCut(false);
+        keyed.put("plain", "written after the cut");
+        trim(2);
+        loseSource();
+
+        assertThat(restoreAndRead()).containsExactly(1L, 2L);
+    }
+
+    @ParameterizedTest(name = "saved at position {0}")
+    @CsvSource({"9, 3", "10, 1"})
+    void aGroupThatHasMovedBackSinceTheCutStaysThere(long position, long expected) {
+        startSource(false);
+        commit();
+        takeCut(true);
+        String folder = Origin.clusterPrefix(origin.clusterId()) + "-offsets/coordinator.0/";
+        cut.offsets(List.of(new SavedCut.Offset("group", origin.topicId(), 0, 3, "", false)))
+                .positions(List.of(new SavedCut.Position(folder, 10)));
+        loseSource();
+        var lower = new SavedOffsets.Offset("group", origin.topicId(), 0, 1, "", 0, "");
+        store.inspect(objects -> {
+            OffsetFolders.save(objects, new FolderWriter(0), folder, new Revision(1, position), new SavedOffsets(List.of(lower), 1, true, true, position));
+            return folder;
+        });
+
+        assertThat(restore(false).offsets()).singleElement().returns(expected, RestoreTopicResponse.Offset::offset);
+    }
+
+    @Test
+    void aLaterRestoreKeepsTheCutOfAnEarlierOneAlthoughTheSourceHasANewerCut() {
+        startSource(false);
+        commit();
+        takeCut(true);
+        commit();
+        loseSource();
+        SavedCut first = cut.build();
+        assertThat(restore(false).cutMs()).isEqualTo(first.takenMs());
+
+        cut.takenMs(first.takenMs() + 1);
+        saveCut();
+        startRestore();
+
+        assertThat(restore(false).cutMs()).isEqualTo(first.takenMs());
+    }
+
+    @Test
+    void theCheckNamesATopicThatWasItselfRestoredAfterTheCut() {
+        startSource(false);
+        commit();
+        takeCut();
+        loseSource();
+        assertThat(unfit()).isEmpty();
+
+        store.inspect(objects -> {
+            new RestorePoints(objects).saveBase(origin, saved());
+            return origin;
+        });
+        assertThat(unfit()).contains("itself restored after the cut");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.backup;
 
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -21,6 +22,14 @@ public final class CutFolder {
     public static void save(ObjectStore store, FolderWriter writer, String prefix, Revision revision, SavedCut cut)
             throws ObjectStoreException {
         writer.save(store, prefix, revision, Folders.encodeMessage(cut));
+    }
+
+    /** Saves another cluster's cut, unless the folder has it. The cuts of one cluster sort by their time. */
+    public static void saveCopy(ObjectStore store, String prefix, SavedCut cut) throws ObjectStoreException {
+        String key = prefix + new Revision(0, cut.takenMs());
+        if (new ObjectLookup(store).find(key).isEmpty()) {
+            new Folders(store).put(key, Folders.encodeMessage(cut));
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.cluster;
 
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
@@ -49,7 +50,8 @@ final class CutAttempt {
     private final Set<Integer> brokers = new TreeSet<>();
 
     private final List<SavedCut.Offset> offsets = new ArrayList<>();
-    private final Map<PartitionId, Mark> marks = new HashMap<>();
+    private final List<SavedCut.Position> positions = new ArrayList<>();
+private final Map<PartitionId, Mark> marks = new HashMap<>();
     /** The broker of each transaction coordinator that holds its commits. */
     private Map<PartitionId, Integer> holders = Map.of();
 
@@ -98,7 +100,7 @@ final class CutAttempt {
                 })
                 .thenCompose(answers -> {
                     coordinators(answers, scope.groupCoordinators(), "has no confirmed leader");
-                    answers.values().forEach(answer -> answer.offsets().forEach(this::add));
+                    answers.values().forEach(answer -> { answer.offsets().forEach(this::add); answer.coordinators().forEach(this::add); });
                     return ask(CutStep.MARK_LOGS);
                 })
                 .thenAccept(answers ->
@@ -108,6 +110,12 @@ final class CutAttempt {
     private void add(TakeCutResponse.Offset each) {
         offsets.add(new SavedCut.Offset(
                 each.group(), each.topicId(), each.partition(), each.offset(), each.metadata(), each.shared()));
+    }
+
+    private void add(TakeCutResponse.Coordinator coordinator) {
+        TopicInfo internal = Objects.requireNonNull(context.image().topic(coordinator.topicId()));
+        String folder = OffsetFolders.prefix(context.image().clusterId(), internal, coordinator.partition());
+        positions.add(new SavedCut.Position(folder, coordinator.highWatermark()));
     }
 
     private void add(Mark mark) {
@@ -153,10 +161,9 @@ final class CutAttempt {
         long nowMs = context.nowMs();
         return new SavedCut(
                 nowMs,
-                nowMs + settings.maxLagMs(),
+                nowMs + settings.cutFreshMs(),
                 Deadlines.after(nowMs, Math.max(delayMs, settings.cutKeepMs())),
-                topics,
-                offsets);
+                topics, offsets, positions);
     }
 
     private List<SavedCut.Partition> marksOf(TopicInfo topic) {

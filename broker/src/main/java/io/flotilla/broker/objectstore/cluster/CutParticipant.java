@@ -110,7 +110,7 @@ public final class CutParticipant {
         return topic == null
                 ? List.of()
                 : numbers.stream()
-                        .map(number -> new Coordinator(topic.id(), number))
+                        .map(number -> new Coordinator(topic.id(), number, -1))
                         .toList();
     }
 
@@ -122,7 +122,7 @@ public final class CutParticipant {
                             part.offsets = offsets;
                             return response.offsets(offsets)
                                     .coordinators(led.stream()
-                                            .map(id -> new Coordinator(id.topicId(), id.partition()))
+                                            .map(id -> new Coordinator(id.topicId(), id.partition(), Objects.requireNonNull(replicas.get(id), "a group coordinator has moved").highWatermark()))
                                             .toList());
                         },
                         context.loop());

@@ -26,9 +26,7 @@ record CutScope(MetadataImage image, List<TopicInfo> covered) {
 
     /** Whether the cluster has had a transactional producer, and saves records. */
     static boolean isNeeded(BackupContext context) {
-        MetadataImage image = context.image();
-        return image.topic(TransactionCoordinators.TOPIC) != null
-                && image.features().allows(FormatGate.TRANSACTION_CUTS)
+        return context.tier().takesCuts()
                 && coveredTopics(context).anyMatch(topic -> !topic.name().equals(TopicNames.SCHEMAS));
     }
 

@@ -228,8 +228,8 @@ final class OffsetBackups {
         String prefix = prefix(coordinator);
         long nowMs = context.nowMs();
         boolean awaitsMarkers = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
-        return context.call(store -> {
-            List<Offset> all = new ArrayList<>(offsets);
+        long position = image.features().allows(FormatGate.TRANSACTION_CUTS) ? coordinator.revision().position() : 0;
+return context.call(store -> { List<Offset> all = new ArrayList<>(offsets);
             if (image.remoteDeletions().stream().anyMatch(image::isKept)) {
                 all.removeIf(offset -> image.isKept(offset.topicId()));
                 OffsetFolders.read(store, context.writer(), prefix).stream()
@@ -241,7 +241,7 @@ final class OffsetBackups {
                     context.writer(),
                     prefix,
                     coordinator.revision(),
-                    new SavedOffsets(all, nowMs, true, awaitsMarkers));
+                    new SavedOffsets(all, nowMs, true, awaitsMarkers, position));
             return all;
         });
     }

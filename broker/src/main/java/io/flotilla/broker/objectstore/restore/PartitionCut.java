@@ -41,7 +41,10 @@ final class PartitionCut {
      */
     record Result(RestorePoint base, Loss loss, Optional<String> obstacle) {}
 
-    private final ObjectStore store;
+    /** What a cut would have said of a partition that was created after it. */
+private static final SavedCut.Partition EMPTY = new SavedCut.Partition(0, 0, 0, 0, false);
+
+private final ObjectStore store;
     private final Origin source;
     private final RestorePoint newest;
 
@@ -56,7 +59,7 @@ final class PartitionCut {
     boolean endsWithTransactions() throws IOException {
         long probe = new UnfinishedTransactions(store, newest).startOfProbe();
         return hasBatchFrom(probe, PartitionCut::mayCommit)
-                && hasBatchFrom(Math.max(probe, atCreation().endOffset()), PartitionCut::mayCommit);
+                && hasBatchFrom(Math.max(probe, restoredEnd()), PartitionCut::mayCommit);
     }
 
     /** An earlier restore adds abort markers after its base, so those prove no new transaction. */
@@ -64,14 +67,18 @@ final class PartitionCut {
         return TransactionMarker.is(batch) ? TransactionMarker.parse(batch).commit() : batch.isTransactional();
     }
 
-    /** Keeps all saved records, unless the cut covers the topic and transactions may differ from the cut's. */
+    /** Begins where the log began at the cut. Ends at the cut if its transactions may differ from the cut's, and otherwise at the last save. */
     Result apply(TopicCut topic) throws IOException {
         Result all = new Result(newest, Loss.NONE, Optional.empty());
         if (!topic.covers()) {
             return all;
         }
         boolean isListed = source.partition() < topic.partitions().size();
-        SavedCut.Partition cut = isListed ? topic.partitions().get(source.partition()) : atCreation();
+        if (!isListed && new RestorePoints(store).base(source).isPresent()) {
+            // The cut knows neither its records nor its groups' offsets.
+            return new Result(newest, Loss.NONE, Optional.of("it was itself restored after the cut"));
+        }
+        SavedCut.Partition cut = isListed ? topic.partitions().get(source.partition()) : EMPTY;
         if (isListed && RecoveryTerms.isRecoveryBetween(cut.term(), newest.term())) {
             return cut.transactional() || endsWithTransactions()
                     ? new Result(newest, Loss.NONE, Optional.of("a forced recovery has changed it since the cut"))
@@ -83,17 +90,21 @@ final class PartitionCut {
                         || newest.endOffset() < cut.endOffset()
                         || !deletedSince(cut, topic.takenMs()).isEmpty());
         // Compaction leaves only each producer's last marker, so an abort can be all that shows of its earlier commits.
-        return hasChanged || hasBatchFrom(cut.endOffset(), RecordBatch::isTransactional)
-                ? endAt(cut, topic.takenMs())
-                : all;
+        if (hasChanged || hasBatchFrom(cut.endOffset(), RecordBatch::isTransactional)) {
+            return restore(cut, deletedSince(cut, topic.takenMs()), cut.stableOffset(), cut.endOffset());
+        } else if (newest.startOffset() <= cut.startOffset()) {
+            return all;
+        }
+        // An application whose results return to the cut needs its input again.
+        List<DeletedRange> trimmed = deletedSince(cut, topic.takenMs()).stream()
+                .filter(range -> range.cause() == DeletedRange.Cause.LOG_START)
+                .toList();
+        return restore(cut, trimmed, newest.endOffset(), newest.endOffset());
     }
 
-    /** What a cut would have said of a partition at its creation: it was empty, or had what a restore gave it. */
-    private SavedCut.Partition atCreation() throws IOException {
-        return new RestorePoints(store)
-                .base(source)
-                .map(base -> new SavedCut.Partition(base.startOffset(), base.endOffset(), base.endOffset(), 0, false))
-                .orElse(new SavedCut.Partition(0, 0, 0, 0, false));
+    /** Where the records end that a restore gave the partition; 0 if none did. */
+    private long restoredEnd() throws IOException {
+        return new RestorePoints(store).base(source).map(RestorePoint::endOffset).orElse(0L);
     }
 
     private boolean hasBatchFrom(long offset, Predicate<RecordBatch> wanted) throws ObjectStoreException {
@@ -128,24 +139,28 @@ final class PartitionCut {
         return range.objects().stream().allMatch(object -> RecoveryTerms.isRecoveryBetween(object.term(), cut.term()));
     }
 
-    private Result endAt(SavedCut.Partition cut, long takenMs) throws IOException {
-        RestorePoint history =
-                new PartitionRescue(store).join(deletedSince(cut, takenMs), newest, cut.startOffset(), cut.endOffset());
-        long start = Math.min(Math.max(history.startOffset(), cut.startOffset()), cut.endOffset());
-        long end = Math.max(start, Math.min(history.endOffset(), cut.endOffset()));
+    /** Returns the log from the cut's start up to an offset. Each transaction below {@code stableOffset} has its marker below that. */
+    private Result restore(SavedCut.Partition cut, List<DeletedRange> deleted, long stableOffset, long toOffset) throws IOException {
+        RestorePoint history = new PartitionRescue(store).join(deleted, newest, cut.startOffset(), toOffset);
+        long start = Math.min(Math.max(history.startOffset(), cut.startOffset()), toOffset);
+        long end = Math.max(start, Math.min(history.endOffset(), toOffset));
         // A log that ends early can end within any transaction.
-        long stable =
-                end == cut.endOffset() ? cut.stableOffset() : history.tiered().stableOffset();
+        long stable = end == toOffset ? stableOffset : history.tiered().stableOffset();
         RestorePoint part = history.between(start, stable, end);
-        Optional<String> lack = PartitionRescue.gaps(part).stream().findFirst();
-        if (end < cut.endOffset()) {
-            lack = Optional.of(lacks(end, cut.endOffset()));
-        } else if (start > cut.startOffset() && cut.transactional()) {
-            lack = Optional.of(lacks(cut.startOffset(), start));
-        }
-        RestorePoint base = new RestorePoints(store).adopt(part);
         Loss loss = newest.endOffset() > end ? new Loss(newest.endOffset() - end, savedMs()) : Loss.NONE;
-        return new Result(base, loss, lack);
+        return new Result(new RestorePoints(store).adopt(part), loss, firstGap(part, cut));
+    }
+
+    private static Optional<String> firstGap(RestorePoint part, SavedCut.Partition cut) {
+        long next = cut.startOffset();
+        for (RemoteObject object : part.objects()) {
+            long first = Math.min(Math.max(object.baseOffset(), part.startOffset()), cut.endOffset());
+            if (first > next) {
+                return Optional.of(lacks(next, first));
+            }
+            next = Math.max(next, object.endOffset());
+        }
+        return next < cut.endOffset() ? Optional.of(lacks(next, cut.endOffset())) : Optional.empty();
     }
 
     private static String lacks(long fromOffset, long toOffset) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.restore;
 
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
@@ -34,14 +35,14 @@ public final class RecentOffsets {
     }
 
     /** Likewise reads a backup's cut, so that all topics end at the same one although its cluster may still run. A corrupt one is none. */
-    CompletableFuture<Optional<SavedCut>> cut(StoreJob job, String clusterId, UUID backupId) {
+    CompletableFuture<Optional<SavedCut>> cut(StoreJob job, MetadataImage image, String clusterId, UUID backupId) {
         isUsed = true;
         cuts.values().removeIf(CompletableFuture::isCompletedExceptionally);
         return cuts.computeIfAbsent(
                 backupId,
                 id -> job.run(store -> {
                     try {
-                        return CutFolder.read(store, CutFolder.prefix(clusterId, id));
+                        return new AdoptedCut(store, image, clusterId, id).orNewest();
                     } catch (CorruptObjectException e) {
                         return Optional.empty();
                     }

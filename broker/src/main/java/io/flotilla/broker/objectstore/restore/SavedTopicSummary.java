@@ -65,7 +65,7 @@ public final class SavedTopicSummary {
         if (!request.checkCut() || image.isKept(request.topicId())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<TopicCut> cut = request.superseded()
+        CompletableFuture<TopicCut> cut = request.withoutCut()
                 ? CompletableFuture.completedFuture(TopicCut.NONE)
                 : TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), topic);
         return cut.thenApply(found -> Optional.of(new CutCheck(topic, found)));

@@ -1,5 +1,7 @@
 package io.flotilla.broker.objectstore.restore;
 
+import java.util.Objects;
+import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.RestoreTopicResponse;
@@ -31,7 +33,7 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
     static CompletableFuture<TopicCut> read(
             StoreJob job, RecentOffsets recent, MetadataImage image, String clusterId, UUID topicId, SavedTopic topic) {
         return image.features().allows(FormatGate.TRANSACTION_CUTS)
-                ? recent.cut(job, clusterId, topic.backupId())
+                ? recent.cut(job, image, clusterId, topic.backupId())
                         .thenApply(found ->
                                 found.map(cut -> of(cut, topicId, topic)).orElse(NONE))
                 : CompletableFuture.completedFuture(NONE);
@@ -54,35 +56,44 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
         return cut == null || !covers ? 0 : cut.takenMs();
     }
 
+    /** Returns the topic's offsets in some folders, as they were saved. */
+    static List<SavedOffsets.Offset> newest(List<Folder> folders, UUID topicId, int partitions) {
+        return folders.stream()
+                .flatMap(folder -> folder.saved().offsets().stream())
+                .filter(saved -> saved.topicId().equals(topicId) && saved.partition() < partitions)
+                .toList();
+    }
+
     /**
-     * Gives the topic's newest saved offsets the rewinds that lead back to the cut. A group that had no offset then goes to the log's start,
-     * and one that has none now returns.
+     * Gives the newest saved offsets of a topic that the cut {@link #covers} the rewinds that lead back to the cut. A group that had no offset
+     * then goes to the log's start, and one that has none now returns. A group that has moved back since stays there.
      */
-    List<SavedOffsets.Offset> rewind(
-            List<SavedOffsets.Offset> newest, boolean shared, List<RestoreTopicResponse.Partition> restored) {
-        if (cut == null || !covers) {
-            return newest;
-        }
-        Map<Reader, Long> reached = new HashMap<>();
+    List<SavedOffsets.Offset> rewind(List<Folder> folders, boolean shared, List<RestoreTopicResponse.Partition> restored) {
+        SavedCut taken = Objects.requireNonNull(cut);
+        Map<Reader, SavedOffsets.Offset> reached = byReader(folders, restored.size());
+        Map<Reader, SavedOffsets.Offset> later = byReader(folders.stream().filter(folder -> follows(folder, taken)).toList(), restored.size());
         Map<Reader, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
-        for (SavedOffsets.Offset saved : newest) {
-            Reader reader = new Reader(saved.group(), saved.partition());
-            reached.put(reader, saved.offset());
-            offsets.put(
-                    reader,
-                    rewound(
-                            reader,
-                            saved.offset(),
-                            restored.get(saved.partition()).startOffset(),
-                            ""));
-        }
-        for (SavedCut.Offset then : cut.offsets()) {
+        reached.forEach((reader, saved) -> offsets.put(reader, rewound(reader, saved.offset(), restored.get(reader.partition()).startOffset(), "")));
+        for (SavedCut.Offset then : taken.offsets()) {
             if (then.topicId().equals(topicId) && then.shared() == shared && then.partition() < restored.size()) {
                 Reader reader = new Reader(then.group(), then.partition());
-                offsets.put(reader, rewound(reader, reached.getOrDefault(reader, 0L), then.offset(), then.metadata()));
+                SavedOffsets.Offset now = reached.get(reader);
+                offsets.put(reader, now != null && now.offset() < then.offset() && later.containsKey(reader)
+                        ? rewound(reader, now.offset(), now.offset(), now.metadata())
+                        : rewound(reader, now == null ? 0 : now.offset(), then.offset(), then.metadata()));
             }
         }
         return List.copyOf(offsets.values());
+    }
+
+    private Map<Reader, SavedOffsets.Offset> byReader(List<Folder> folders, int partitions) {
+        Map<Reader, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
+        newest(folders, topicId, partitions).forEach(saved -> offsets.put(new Reader(saved.group(), saved.partition()), saved));
+        return offsets;
+    }
+
+    private static boolean follows(Folder folder, SavedCut cut) {
+        return cut.positions().stream().anyMatch(then -> then.folder().equals(folder.prefix()) && then.highWatermark() <= folder.saved().position());
     }
 
     private SavedOffsets.Offset rewound(Reader reader, long newest, long offset, String metadata) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.restore;
 
+import io.flotilla.wire.message.SavedCut;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
@@ -102,19 +103,29 @@ public final class TopicRestore {
                                 .thenCompose(
                                         cut -> describe(earlier).thenApply(parts -> respond(true, parts, offsets, cut)))
                         : store.run(this::readTopic).thenCompose(saved -> readCut(Optional.of(saved), recent)
-                                .thenCompose(cut -> restore(newId, creation(saved, layers), cut, mayPassAborts(offsets))
+                                .thenCompose(cut -> remember(cut, saved)).thenCompose(cut -> restore(newId, creation(saved, layers), cut, mayPassAborts(offsets))
                                         .thenApply(parts -> respond(false, parts, offsets, cut)))));
     }
 
     /** The other halves of a deleted topic's transactions are still here, and schemas must not fall behind any record. */
     private CompletableFuture<TopicCut> readCut(Optional<SavedTopic> saved, RecentOffsets recent) {
         return saved.isEmpty()
-                        || request.newestRecords()
+                        || !request.atCut()
                         || supersededMs() != Superseded.NONE
                         || image.isKept(request.topicId())
                         || request.name().equals(TopicNames.SCHEMAS)
                 ? CompletableFuture.completedFuture(TopicCut.NONE)
                 : TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), saved.get());
+    }
+
+    private CompletableFuture<TopicCut> remember(TopicCut cut, SavedTopic saved) {
+        SavedCut taken = cut.cut();
+        return taken == null || request.dryRun()
+                ? CompletableFuture.completedFuture(cut)
+                : store.run(objects -> {
+                    new AdoptedCut(objects, image, request.clusterId(), saved.backupId()).save(taken);
+                    return cut;
+                });
     }
 
     private Optional<SavedTopic> findTopic(ObjectStore objects) throws IOException {
@@ -303,13 +314,10 @@ public final class TopicRestore {
         List<Partition> partitions = parts.stream().map(Part::summary).toList();
         List<Offset> offsets = new ArrayList<>();
         for (boolean shared : request.withShareGroups() ? List.of(false, true) : List.of(false)) {
-            List<SavedOffsets.Offset> newest = folders.stream()
-                    .filter(folder -> folder.shared() == shared)
-                    .flatMap(folder -> folder.saved().offsets().stream())
-                    .filter(saved -> saved.topicId().equals(request.topicId()) && saved.partition() < partitions.size())
-                    .toList();
-            for (SavedOffsets.Offset saved :
-                    request.newestOffsets() ? newest : cut.rewind(newest, shared, partitions)) {
+            List<OffsetFolders.Folder> ofKind = folders.stream().filter(folder -> folder.shared() == shared).toList();
+            for (SavedOffsets.Offset saved : cut.covers() && !request.newestOffsets()
+                    ? cut.rewind(ofKind, shared, partitions)
+                    : TopicCut.newest(ofKind, request.topicId(), partitions.size())) {
                 offsets.add(resume(saved, partitions.get(saved.partition()), shared));
             }
         }

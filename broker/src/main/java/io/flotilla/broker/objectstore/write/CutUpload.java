@@ -43,10 +43,8 @@ public final class CutUpload {
         if (this.savedOffset < mark.endOffset()
                 && !leader.replica().config().tiering().lagsByChoice()) {
             obstacle = findObstacle();
-            if (mark.transactional()) {
-                leader.replica().retention().deferTrims(trimsMayRun);
-                leader.replica().loop().schedule(() -> trimsMayRun.complete(null), MAX_TRIM_WAIT_MS);
-            }
+            leader.replica().retention().deferTrims(trimsMayRun);
+leader.replica().loop().schedule(() -> trimsMayRun.complete(null), MAX_TRIM_WAIT_MS);
         }
     }
 
@@ -82,7 +80,7 @@ public final class CutUpload {
         }
         StoredRecords log = leader.log();
         String name = leader.replica().name();
-        if (mark.transactional() && log.logStartOffset() > savedOffset) {
+        if (log.logStartOffset() > savedOffset) {
             end("a trim has deleted records of " + name + " before their upload");
         } else if (hasCompacted.getAsBoolean() && log.backup().compactableOffset() > mark.stableOffset()) {
             end("compaction may have replaced records of " + name + " before their upload");

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.write;
 
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -29,6 +30,11 @@ public record TierServices(
     /** Whether the cluster's format version has opened a gate. Any thread. */
     public boolean allows(FormatGate gate) {
         return metadata.image().features().allows(gate);
+    }
+
+    /** Whether the cluster takes cuts of its saved topics: it has had a transactional producer. Any thread. */
+    public boolean takesCuts() {
+        return metadata.image().topic(TopicNames.TRANSACTION_STATE) != null && allows(FormatGate.TRANSACTION_CUTS);
     }
 
     /** The revision of a save by this broker. Any thread. */

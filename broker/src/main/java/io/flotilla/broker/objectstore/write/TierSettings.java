@@ -41,6 +41,11 @@ public record TierSettings(
         return Math.max(uploadIntervalMs, backupIntervalMs);
     }
 
+    /** For how long after a cut records are normally saved before the next cut is, in milliseconds: 2 minutes by default. */
+    public long cutFreshMs() {
+        return Math.max(TimeUnit.MINUTES.toMillis(1), 2 * cutIntervalMs());
+    }
+
     /** How long undo lists keep the records of a cut even without a delete delay, in milliseconds: 15 minutes by default. */
     public long cutKeepMs() {
         return 15 * cutIntervalMs();

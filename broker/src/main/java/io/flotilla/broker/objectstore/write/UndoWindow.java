@@ -115,15 +115,10 @@ final class UndoWindow implements Job {
         return isSupported() && !range.isEmpty() && delayMs() > 0;
     }
 
-    /** A restore from the last cut needs what a partition with transactions has lost since, whatever the topic's own delay is. */
+    /** A restore from the last cut needs what a partition has lost since, whatever the topic's own delay is. */
     private long delayMs() {
         long own = settings().deleteDelayMs();
-        long forCuts = services.settings().cutKeepMs();
-        return own < forCuts
-                        && services.allows(FormatGate.TRANSACTION_CUTS)
-                        && leader.log().backup().hasTransactions()
-                ? forCuts
-                : own;
+        return services.takesCuts() ? Math.max(own, services.settings().cutKeepMs()) : own;
     }
 
     private CompletableFuture<Void> keep(DeletedRange range) {

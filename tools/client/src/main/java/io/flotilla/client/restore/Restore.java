@@ -270,7 +270,7 @@ public final class Restore {
                 options.newestOffsets() || topic.own(),
                 keptForever.contains(topic),
                 options.supersededMs(),
-                options.newestRecords());
+                !options.newestRecords());
         RestoreTopicResponse restored =
                 LongRequests.call(client, request, RestoreTopicResponse::progress, this::showDetail, response -> {
                     boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();

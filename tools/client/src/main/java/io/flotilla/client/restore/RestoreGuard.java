@@ -51,7 +51,20 @@ public final class RestoreGuard {
             return;
         }
         topics.forEach(this::inspect);
-        List<String> stops = findings.entrySet().stream()
+ refuseFindings();
+ }
+
+ /** Like {@link #check}, for a topic that returns under another name, and so with all saved records. */
+ static void checkWithoutCut(Restore restore, Topic topic) {
+   RestoreGuard guard = new RestoreGuard(restore, Scope.ONE_TOPIC, Map.of());
+   if (restore.saved.hasChecks()) {
+     guard.inspectCut(guard.describe(topic, /* withoutCut= */ true));
+     guard.refuseFindings();
+   }
+ }
+
+ private void refuseFindings() {
+ List<String> stops = findings.entrySet().stream()
                 .map(risk -> risk.getKey().describe(risk.getValue()))
                 .toList();
         if (!stops.isEmpty() && !restore.options.dryRun()) {
@@ -77,20 +90,20 @@ public final class RestoreGuard {
             Topic topic = chosen.get(i);
             if (absent.contains(topic.name())) {
                 restore.showStep((double) i / chosen.size(), "checking topic " + topic.name());
-                DescribeSavedTopicResponse records = describe(topic);
+                DescribeSavedTopicResponse records = describe(topic, restore.options.beforeRecovery() || restore.options.supersededMs() != 0);
                 inspectRetention(topic, records);
-                if (!records.cutProblem().isEmpty()) {
-                    add(records.hasCut() ? RestoreRisk.UNFIT_CUT : RestoreRisk.NO_CUT, records.cutProblem());
-                }
+                inspectCut(records);
             }
         }
     }
 
-    private DescribeSavedTopicResponse describe(Topic topic) {
-        Restore.Options options = restore.options;
+    private void inspectCut(DescribeSavedTopicResponse records) {
+ if (!records.cutProblem().isEmpty()) { add(records.hasCut() ? RestoreRisk.UNFIT_CUT : RestoreRisk.NO_CUT, records.cutProblem()); }
+ }
+
+ private DescribeSavedTopicResponse describe(Topic topic, boolean withoutCut) {
         var request = DescribeSavedTopicRequest.builder()
-                .checkCut(!options.newestRecords())
-                .superseded(options.beforeRecovery() || options.supersededMs() != 0);
+                .checkCut(!restore.options.newestRecords()).withoutCut(withoutCut);
         return BackupSummary.describe(client, topic, request, restore::showDetail);
     }
 
