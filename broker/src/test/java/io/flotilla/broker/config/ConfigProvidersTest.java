@@ -132,6 +132,7 @@ class ConfigProvidersTest {
             num.partitions=${env:MY_SECRET}                                | ${env:MY_SECRET} is not allowed
             process.roles=${env:MY_LIST}                                   | ${env:MY_LIST} is not allowed
             inter.broker.listener.name=${env:MY_SECRET}                    | ${env:MY_SECRET}
+            sasl.scram.initial.users=admin=${env:MY_LIST}                  | separates users
             broker.rack=${env:MY_SECRET} # the rack                        | a comment after a value
             """)
     void refusesWithoutQuotingASecret(String line, String problem) {

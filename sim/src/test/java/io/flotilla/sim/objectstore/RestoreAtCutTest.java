@@ -411,6 +411,19 @@ class RestoreAtCutTest {
         assertThat(restoreAndRead()).containsExactly(1L, 2L);
     }
 
+    @ParameterizedTest(name = "tiered: {0}")
+    @ValueSource(booleans = {false, true})
+    void findsTheFirstTransactionsAlthoughATrimHasDeletedThem(boolean tiered) {
+        startSource(tiered);
+        keyed.put("plain", "before the cut");
+        takeCut(false);
+        commit();
+        trim(5);
+        loseSource();
+
+        assertThat(restoreAndRead()).containsExactly(0L);
+    }
+
     @ParameterizedTest(name = "saved at position {0}")
     @CsvSource({"9, 3", "10, 1"})
     void aGroupThatHasMovedBackSinceTheCutStaysThere(long position, long expected) {

@@ -26,7 +26,8 @@ public final class ConfigProviders {
     public static final String PROPERTY = "config.providers";
 
     private static final String PREFIX = PROPERTY + ".";
-    private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
+    private static final String INITIAL_USERS = "sasl.scram.initial.users";
+private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
     private static final String ENV = PACKAGE + "EnvVarConfigProvider";
     private static final String FILE = PACKAGE + "FileConfigProvider";
     private static final String DIRECTORY = PACKAGE + "DirectoryConfigProvider";
@@ -113,7 +114,14 @@ public final class ConfigProviders {
         if (REFERENCE.matcher(written).results().noneMatch(found -> isMeantAsReference(found, written))) {
             return entry;
         }
-        String value = REFERENCE.matcher(written).replaceAll(found -> Matcher.quoteReplacement(valueOf(found)));
+        String value = REFERENCE.matcher(written).replaceAll(found -> {
+            String text = valueOf(found);
+            // It would end the password early, and make a user of the rest.
+            if (entry.name().equals(INITIAL_USERS) && !found.group().equals(written) && (text.contains(",") || text.strip().contains("\n"))) {
+                throw new IllegalArgumentException(found.group() + " has a comma or line break, which separates users; choose another password");
+            }
+            return Matcher.quoteReplacement(text);
+        });
         String typed = REFERENCE.matcher(entry.typed()).replaceAll("...");
         return new Entry(entry.name(), value, typed, entry.origin(), false, written);
     }

@@ -58,8 +58,8 @@ private final ObjectStore store;
     /** Whether the last saved records have transactions, which a restore without a cut could split. An earlier restore's are settled. */
     boolean endsWithTransactions() throws IOException {
         long probe = new UnfinishedTransactions(store, newest).startOfProbe();
-        return hasBatchFrom(probe, PartitionCut::mayCommit)
-                && hasBatchFrom(Math.max(probe, restoredEnd()), PartitionCut::mayCommit);
+        return hasBatchFrom(newest, probe, PartitionCut::mayCommit)
+                && hasBatchFrom(newest, Math.max(probe, restoredEnd()), PartitionCut::mayCommit);
     }
 
     /** An earlier restore adds abort markers after its base, so those prove no new transaction. */
@@ -89,14 +89,19 @@ private final ObjectStore store;
                 && (newest.startOffset() > cut.startOffset()
                         || newest.endOffset() < cut.endOffset()
                         || !deletedSince(cut, topic.takenMs()).isEmpty());
-        // Compaction leaves only each producer's last marker, so an abort can be all that shows of its earlier commits.
-        if (hasChanged || hasBatchFrom(cut.endOffset(), RecordBatch::isTransactional)) {
-            return restore(cut, deletedSince(cut, topic.takenMs()), cut.stableOffset(), cut.endOffset());
-        } else if (newest.startOffset() <= cut.startOffset()) {
-            return all;
+        if (!hasChanged) {
+            Result untrimmed = newest.startOffset() > cut.startOffset() ? withTrimmed(cut, topic.takenMs()) : all;
+            // Compaction leaves only each producer's last marker, so an abort can be all that shows of its earlier commits.
+            if (!hasBatchFrom(untrimmed.base(), cut.endOffset(), RecordBatch::isTransactional)) {
+                return untrimmed;
+            }
         }
-        // An application whose results return to the cut needs its input again.
-        List<DeletedRange> trimmed = deletedSince(cut, topic.takenMs()).stream()
+        return restore(cut, deletedSince(cut, topic.takenMs()), cut.stableOffset(), cut.endOffset());
+    }
+
+    /** An application whose results return to the cut needs its input again. */
+    private Result withTrimmed(SavedCut.Partition cut, long takenMs) throws IOException {
+        List<DeletedRange> trimmed = deletedSince(cut, takenMs).stream()
                 .filter(range -> range.cause() == DeletedRange.Cause.LOG_START)
                 .toList();
         return restore(cut, trimmed, newest.endOffset(), newest.endOffset());
@@ -107,13 +112,13 @@ private final ObjectStore store;
         return new RestorePoints(store).base(source).map(RestorePoint::endOffset).orElse(0L);
     }
 
-    private boolean hasBatchFrom(long offset, Predicate<RecordBatch> wanted) throws ObjectStoreException {
-        if (offset >= newest.endOffset()) {
+    private boolean hasBatchFrom(RestorePoint log, long offset, Predicate<RecordBatch> wanted) throws ObjectStoreException {
+        if (offset >= log.endOffset()) {
             return false;
         }
-        ObjectScan scan = newest.scan(store, offset, Runnable::run).skippingArchived();
+        ObjectScan scan = log.scan(store, offset, Runnable::run).skippingArchived();
         for (Piece piece = scan.next(1); piece != null; piece = scan.next(1)) {
-            if (piece.between(offset, newest.endOffset()) instanceof Piece.Batches batches) {
+            if (piece.between(offset, log.endOffset()) instanceof Piece.Batches batches) {
                 BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(batches.bytes()));
                 while (cursor.next() == BatchCursor.Step.BATCH) {
                     if (wanted.test(cursor.batch())) {
