@@ -123,7 +123,8 @@ final class RestoreOperator extends ScriptedCluster {
         createCoordinators();
         List<RestoreTopicResponse.Partition> partitions = new ArrayList<>();
         for (String topic : topicsOf(wanted)) {
-            var request = RestoreTopicRequest.builder().atCut(true)
+            var request = RestoreTopicRequest.builder()
+                    .atCut(true)
                     .name(topic)
                     .clusterId(lost.clusterId())
                     .topicId(lost.topic(topic).id())

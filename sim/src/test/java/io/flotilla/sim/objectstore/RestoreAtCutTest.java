@@ -2,12 +2,10 @@ package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.wire.message.SavedOffsets;
-import io.flotilla.broker.objectstore.backup.OffsetFolders;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
@@ -39,6 +37,7 @@ import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.SavedCut;
+import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
@@ -53,6 +52,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores one partition at cuts that the tests choose. Each transaction has three records and a marker. */
@@ -399,7 +399,7 @@ class RestoreAtCutTest {
     @ValueSource(booleans = {false, true})
     void aPlainPartitionGetsItsTrimmedRecordsBackAndKeepsItsNewest(boolean tiered) {
         startSource(tiered);
-        
+
         keyed.put("plain", "trimmed before the cut");
         trim(1);
         keyed.put("plain", "trimmed after the cut");
@@ -436,7 +436,12 @@ class RestoreAtCutTest {
         loseSource();
         var lower = new SavedOffsets.Offset("group", origin.topicId(), 0, 1, "", 0, "");
         store.inspect(objects -> {
-            OffsetFolders.save(objects, new FolderWriter(0), folder, new Revision(1, position), new SavedOffsets(List.of(lower), 1, true, true, position));
+            OffsetFolders.save(
+                    objects,
+                    new FolderWriter(0),
+                    folder,
+                    new Revision(1, position),
+                    new SavedOffsets(List.of(lower), 1, true, true, position));
             return folder;
         });
 

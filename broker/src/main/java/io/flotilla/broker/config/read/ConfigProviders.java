@@ -27,7 +27,7 @@ public final class ConfigProviders {
 
     private static final String PREFIX = PROPERTY + ".";
     private static final String INITIAL_USERS = "sasl.scram.initial.users";
-private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
+    private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
     private static final String ENV = PACKAGE + "EnvVarConfigProvider";
     private static final String FILE = PACKAGE + "FileConfigProvider";
     private static final String DIRECTORY = PACKAGE + "DirectoryConfigProvider";
@@ -117,8 +117,11 @@ private static final String PACKAGE = "org.apache.kafka.common.config.provider."
         String value = REFERENCE.matcher(written).replaceAll(found -> {
             String text = valueOf(found);
             // It would end the password early, and make a user of the rest.
-            if (entry.name().equals(INITIAL_USERS) && !found.group().equals(written) && (text.contains(",") || text.strip().contains("\n"))) {
-                throw new IllegalArgumentException(found.group() + " has a comma or line break, which separates users; choose another password");
+            if (entry.name().equals(INITIAL_USERS)
+                    && !found.group().equals(written)
+                    && (text.contains(",") || text.strip().contains("\n"))) {
+                throw new IllegalArgumentException(
+                        found.group() + " has a comma or line break, which separates users; choose another password");
             }
             return Matcher.quoteReplacement(text);
         });

@@ -1,7 +1,7 @@
 package io.flotilla.broker.objectstore.backup;
 
-import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.meta.Ids;
+import io.flotilla.log.remote.ObjectLookup;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;

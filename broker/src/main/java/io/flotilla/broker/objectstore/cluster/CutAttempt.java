@@ -1,11 +1,11 @@
 package io.flotilla.broker.objectstore.cluster;
 
-import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.write.TierSettings;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.txn.TransactionCoordinators;
@@ -51,7 +51,7 @@ final class CutAttempt {
 
     private final List<SavedCut.Offset> offsets = new ArrayList<>();
     private final List<SavedCut.Position> positions = new ArrayList<>();
-private final Map<PartitionId, Mark> marks = new HashMap<>();
+    private final Map<PartitionId, Mark> marks = new HashMap<>();
     /** The broker of each transaction coordinator that holds its commits. */
     private Map<PartitionId, Integer> holders = Map.of();
 
@@ -100,7 +100,10 @@ private final Map<PartitionId, Mark> marks = new HashMap<>();
                 })
                 .thenCompose(answers -> {
                     coordinators(answers, scope.groupCoordinators(), "has no confirmed leader");
-                    answers.values().forEach(answer -> { answer.offsets().forEach(this::add); answer.coordinators().forEach(this::add); });
+                    answers.values().forEach(answer -> {
+                        answer.offsets().forEach(this::add);
+                        answer.coordinators().forEach(this::add);
+                    });
                     return ask(CutStep.MARK_LOGS);
                 })
                 .thenAccept(answers ->
@@ -163,7 +166,9 @@ private final Map<PartitionId, Mark> marks = new HashMap<>();
                 nowMs,
                 nowMs + settings.cutFreshMs(),
                 Deadlines.after(nowMs, Math.max(delayMs, settings.cutKeepMs())),
-                topics, offsets, positions);
+                topics,
+                offsets,
+                positions);
     }
 
     private List<SavedCut.Partition> marksOf(TopicInfo topic) {

@@ -122,7 +122,12 @@ public final class CutParticipant {
                             part.offsets = offsets;
                             return response.offsets(offsets)
                                     .coordinators(led.stream()
-                                            .map(id -> new Coordinator(id.topicId(), id.partition(), Objects.requireNonNull(replicas.get(id), "a group coordinator has moved").highWatermark()))
+                                            .map(id -> new Coordinator(
+                                                    id.topicId(),
+                                                    id.partition(),
+                                                    Objects.requireNonNull(
+                                                                    replicas.get(id), "a group coordinator has moved")
+                                                            .highWatermark()))
                                             .toList());
                         },
                         context.loop());

@@ -9,7 +9,6 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.txn.TransactionCoordinators;
-import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

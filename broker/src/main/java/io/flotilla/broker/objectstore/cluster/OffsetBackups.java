@@ -228,8 +228,11 @@ final class OffsetBackups {
         String prefix = prefix(coordinator);
         long nowMs = context.nowMs();
         boolean awaitsMarkers = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
-        long position = image.features().allows(FormatGate.TRANSACTION_CUTS) ? coordinator.revision().position() : 0;
-return context.call(store -> { List<Offset> all = new ArrayList<>(offsets);
+        long position = image.features().allows(FormatGate.TRANSACTION_CUTS)
+                ? coordinator.revision().position()
+                : 0;
+        return context.call(store -> {
+            List<Offset> all = new ArrayList<>(offsets);
             if (image.remoteDeletions().stream().anyMatch(image::isKept)) {
                 all.removeIf(offset -> image.isKept(offset.topicId()));
                 OffsetFolders.read(store, context.writer(), prefix).stream()

@@ -1,16 +1,16 @@
 package io.flotilla.broker.objectstore.restore;
 
-import io.flotilla.wire.message.ClusterRestoreRecord;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.CutFolder;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.wire.message.ClusterRestoreRecord;
+import io.flotilla.wire.message.SavedCut;
 import java.io.IOException;
 import java.util.Optional;
-import io.flotilla.wire.message.SavedCut;
-import java.util.UUID;
-import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.broker.objectstore.backup.CutFolder;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * This cluster's copy of the cut at which it has restored topics of a backup. A source that still runs goes on taking cuts, and topics that

@@ -42,9 +42,9 @@ final class PartitionCut {
     record Result(RestorePoint base, Loss loss, Optional<String> obstacle) {}
 
     /** What a cut would have said of a partition that was created after it. */
-private static final SavedCut.Partition EMPTY = new SavedCut.Partition(0, 0, 0, 0, false);
+    private static final SavedCut.Partition EMPTY = new SavedCut.Partition(0, 0, 0, 0, false);
 
-private final ObjectStore store;
+    private final ObjectStore store;
     private final Origin source;
     private final RestorePoint newest;
 
@@ -91,7 +91,8 @@ private final ObjectStore store;
                         || !deletedSince(cut, topic.takenMs()).isEmpty());
         if (!hasChanged) {
             Result untrimmed = newest.startOffset() > cut.startOffset() ? withTrimmed(cut, topic.takenMs()) : all;
-            // Compaction leaves only each producer's last marker, so an abort can be all that shows of its earlier commits.
+            // Compaction leaves only each producer's last marker, so an abort can be all that shows of its earlier
+            // commits.
             if (!hasBatchFrom(untrimmed.base(), cut.endOffset(), RecordBatch::isTransactional)) {
                 return untrimmed;
             }
@@ -109,10 +110,14 @@ private final ObjectStore store;
 
     /** Where the records end that a restore gave the partition; 0 if none did. */
     private long restoredEnd() throws IOException {
-        return new RestorePoints(store).base(source).map(RestorePoint::endOffset).orElse(0L);
+        return new RestorePoints(store)
+                .base(source)
+                .map(RestorePoint::endOffset)
+                .orElse(0L);
     }
 
-    private boolean hasBatchFrom(RestorePoint log, long offset, Predicate<RecordBatch> wanted) throws ObjectStoreException {
+    private boolean hasBatchFrom(RestorePoint log, long offset, Predicate<RecordBatch> wanted)
+            throws ObjectStoreException {
         if (offset >= log.endOffset()) {
             return false;
         }
@@ -145,7 +150,8 @@ private final ObjectStore store;
     }
 
     /** Returns the log from the cut's start up to an offset. Each transaction below {@code stableOffset} has its marker below that. */
-    private Result restore(SavedCut.Partition cut, List<DeletedRange> deleted, long stableOffset, long toOffset) throws IOException {
+    private Result restore(SavedCut.Partition cut, List<DeletedRange> deleted, long stableOffset, long toOffset)
+            throws IOException {
         RestorePoint history = new PartitionRescue(store).join(deleted, newest, cut.startOffset(), toOffset);
         long start = Math.min(Math.max(history.startOffset(), cut.startOffset()), toOffset);
         long end = Math.max(start, Math.min(history.endOffset(), toOffset));

@@ -1,7 +1,6 @@
 package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
 import io.flotilla.log.remote.format.CorruptObjectException;

@@ -1,17 +1,16 @@
 package io.flotilla.broker.objectstore.restore;
 
-import java.util.Objects;
-import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.SavedCut;
 import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.SavedTopic;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -68,19 +67,25 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
      * Gives the newest saved offsets of a topic that the cut {@link #covers} the rewinds that lead back to the cut. A group that had no offset
      * then goes to the log's start, and one that has none now returns. A group that has moved back since stays there.
      */
-    List<SavedOffsets.Offset> rewind(List<Folder> folders, boolean shared, List<RestoreTopicResponse.Partition> restored) {
+    List<SavedOffsets.Offset> rewind(
+            List<Folder> folders, boolean shared, List<RestoreTopicResponse.Partition> restored) {
         SavedCut taken = Objects.requireNonNull(cut);
         Map<Reader, SavedOffsets.Offset> reached = byReader(folders, restored.size());
-        Map<Reader, SavedOffsets.Offset> later = byReader(folders.stream().filter(folder -> follows(folder, taken)).toList(), restored.size());
+        Map<Reader, SavedOffsets.Offset> later = byReader(
+                folders.stream().filter(folder -> follows(folder, taken)).toList(), restored.size());
         Map<Reader, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
-        reached.forEach((reader, saved) -> offsets.put(reader, rewound(reader, saved.offset(), restored.get(reader.partition()).startOffset(), "")));
+        reached.forEach((reader, saved) -> offsets.put(
+                reader,
+                rewound(reader, saved.offset(), restored.get(reader.partition()).startOffset(), "")));
         for (SavedCut.Offset then : taken.offsets()) {
             if (then.topicId().equals(topicId) && then.shared() == shared && then.partition() < restored.size()) {
                 Reader reader = new Reader(then.group(), then.partition());
                 SavedOffsets.Offset now = reached.get(reader);
-                offsets.put(reader, now != null && now.offset() < then.offset() && later.containsKey(reader)
-                        ? rewound(reader, now.offset(), now.offset(), now.metadata())
-                        : rewound(reader, now == null ? 0 : now.offset(), then.offset(), then.metadata()));
+                offsets.put(
+                        reader,
+                        now != null && now.offset() < then.offset() && later.containsKey(reader)
+                                ? rewound(reader, now.offset(), now.offset(), now.metadata())
+                                : rewound(reader, now == null ? 0 : now.offset(), then.offset(), then.metadata()));
             }
         }
         return List.copyOf(offsets.values());
@@ -88,12 +93,15 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
 
     private Map<Reader, SavedOffsets.Offset> byReader(List<Folder> folders, int partitions) {
         Map<Reader, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
-        newest(folders, topicId, partitions).forEach(saved -> offsets.put(new Reader(saved.group(), saved.partition()), saved));
+        newest(folders, topicId, partitions)
+                .forEach(saved -> offsets.put(new Reader(saved.group(), saved.partition()), saved));
         return offsets;
     }
 
     private static boolean follows(Folder folder, SavedCut cut) {
-        return cut.positions().stream().anyMatch(then -> then.folder().equals(folder.prefix()) && then.highWatermark() <= folder.saved().position());
+        return cut.positions().stream()
+                .anyMatch(then -> then.folder().equals(folder.prefix())
+                        && then.highWatermark() <= folder.saved().position());
     }
 
     private SavedOffsets.Offset rewound(Reader reader, long newest, long offset, String metadata) {

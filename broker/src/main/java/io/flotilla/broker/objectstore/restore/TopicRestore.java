@@ -1,6 +1,5 @@
 package io.flotilla.broker.objectstore.restore;
 
-import io.flotilla.wire.message.SavedCut;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
@@ -30,6 +29,7 @@ import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.RestoreTopicResponse.Offset;
 import io.flotilla.wire.message.RestoreTopicResponse.Partition;
+import io.flotilla.wire.message.SavedCut;
 import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
@@ -103,7 +103,8 @@ public final class TopicRestore {
                                 .thenCompose(
                                         cut -> describe(earlier).thenApply(parts -> respond(true, parts, offsets, cut)))
                         : store.run(this::readTopic).thenCompose(saved -> readCut(Optional.of(saved), recent)
-                                .thenCompose(cut -> remember(cut, saved)).thenCompose(cut -> restore(newId, creation(saved, layers), cut, mayPassAborts(offsets))
+                                .thenCompose(cut -> remember(cut, saved))
+                                .thenCompose(cut -> restore(newId, creation(saved, layers), cut, mayPassAborts(offsets))
                                         .thenApply(parts -> respond(false, parts, offsets, cut)))));
     }
 
@@ -314,7 +315,8 @@ public final class TopicRestore {
         List<Partition> partitions = parts.stream().map(Part::summary).toList();
         List<Offset> offsets = new ArrayList<>();
         for (boolean shared : request.withShareGroups() ? List.of(false, true) : List.of(false)) {
-            List<OffsetFolders.Folder> ofKind = folders.stream().filter(folder -> folder.shared() == shared).toList();
+            List<OffsetFolders.Folder> ofKind =
+                    folders.stream().filter(folder -> folder.shared() == shared).toList();
             for (SavedOffsets.Offset saved : cut.covers() && !request.newestOffsets()
                     ? cut.rewind(ofKind, shared, partitions)
                     : TopicCut.newest(ofKind, request.topicId(), partitions.size())) {

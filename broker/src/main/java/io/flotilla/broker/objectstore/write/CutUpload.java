@@ -44,7 +44,7 @@ public final class CutUpload {
                 && !leader.replica().config().tiering().lagsByChoice()) {
             obstacle = findObstacle();
             leader.replica().retention().deferTrims(trimsMayRun);
-leader.replica().loop().schedule(() -> trimsMayRun.complete(null), MAX_TRIM_WAIT_MS);
+            leader.replica().loop().schedule(() -> trimsMayRun.complete(null), MAX_TRIM_WAIT_MS);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.ListWriter;
 import io.flotilla.broker.objectstore.backup.Revision;

@@ -324,8 +324,10 @@ final class TieredPartition {
     /** Whether a restore from a cut with this mark would lack nothing of the log, and revive nothing. */
     boolean isUnchangedSince(@Nullable Mark mark) {
         ReplicaView replica = leader.replica();
-        return mark != null && mark.startOffset() == replica.logStartOffset()
- && (mark.endOffset() == replica.highWatermark() || !leader.log().backup().hasTransactions());
+        return mark != null
+                && mark.startOffset() == replica.logStartOffset()
+                && (mark.endOffset() == replica.highWatermark()
+                        || !leader.log().backup().hasTransactions());
     }
 
     /** How far the partition is saved now. */

@@ -68,7 +68,9 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
     /** Creates the topic, and waits until the brokers serve it. */
     public Restore.Result run(Topic source) {
         restore.showStep(0, "reading topic " + source.name());
-if (!source.own()) { RestoreGuard.checkWithoutCut(restore, source); }
+        if (!source.own()) {
+            RestoreGuard.checkWithoutCut(restore, source);
+        }
         RescueTopicResponse response = ask(source, restore.options.dryRun());
         if ((retentionMs != -1 || retentionBytes != -1) && !response.limitsRetention()) {
             restore.problems()

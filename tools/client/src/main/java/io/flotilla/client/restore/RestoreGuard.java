@@ -51,20 +51,20 @@ public final class RestoreGuard {
             return;
         }
         topics.forEach(this::inspect);
- refuseFindings();
- }
+        refuseFindings();
+    }
 
- /** Like {@link #check}, for a topic that returns under another name, and so with all saved records. */
- static void checkWithoutCut(Restore restore, Topic topic) {
-   RestoreGuard guard = new RestoreGuard(restore, Scope.ONE_TOPIC, Map.of());
-   if (restore.saved.hasChecks()) {
-     guard.inspectCut(guard.describe(topic, /* withoutCut= */ true));
-     guard.refuseFindings();
-   }
- }
+    /** Like {@link #check}, for a topic that returns under another name, and so with all saved records. */
+    static void checkWithoutCut(Restore restore, Topic topic) {
+        RestoreGuard guard = new RestoreGuard(restore, Scope.ONE_TOPIC, Map.of());
+        if (restore.saved.hasChecks()) {
+            guard.inspectCut(guard.describe(topic, /* withoutCut= */ true));
+            guard.refuseFindings();
+        }
+    }
 
- private void refuseFindings() {
- List<String> stops = findings.entrySet().stream()
+    private void refuseFindings() {
+        List<String> stops = findings.entrySet().stream()
                 .map(risk -> risk.getKey().describe(risk.getValue()))
                 .toList();
         if (!stops.isEmpty() && !restore.options.dryRun()) {
@@ -90,7 +90,8 @@ public final class RestoreGuard {
             Topic topic = chosen.get(i);
             if (absent.contains(topic.name())) {
                 restore.showStep((double) i / chosen.size(), "checking topic " + topic.name());
-                DescribeSavedTopicResponse records = describe(topic, restore.options.beforeRecovery() || restore.options.supersededMs() != 0);
+                DescribeSavedTopicResponse records =
+                        describe(topic, restore.options.beforeRecovery() || restore.options.supersededMs() != 0);
                 inspectRetention(topic, records);
                 inspectCut(records);
             }
@@ -98,12 +99,15 @@ public final class RestoreGuard {
     }
 
     private void inspectCut(DescribeSavedTopicResponse records) {
- if (!records.cutProblem().isEmpty()) { add(records.hasCut() ? RestoreRisk.UNFIT_CUT : RestoreRisk.NO_CUT, records.cutProblem()); }
- }
+        if (!records.cutProblem().isEmpty()) {
+            add(records.hasCut() ? RestoreRisk.UNFIT_CUT : RestoreRisk.NO_CUT, records.cutProblem());
+        }
+    }
 
- private DescribeSavedTopicResponse describe(Topic topic, boolean withoutCut) {
+    private DescribeSavedTopicResponse describe(Topic topic, boolean withoutCut) {
         var request = DescribeSavedTopicRequest.builder()
-                .checkCut(!restore.options.newestRecords()).withoutCut(withoutCut);
+                .checkCut(!restore.options.newestRecords())
+                .withoutCut(withoutCut);
         return BackupSummary.describe(client, topic, request, restore::showDetail);
     }
 
