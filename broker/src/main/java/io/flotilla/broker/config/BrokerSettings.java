@@ -2,6 +2,7 @@ package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.ConnectionLimitProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.KafkaSettings;
 import io.flotilla.broker.config.read.NearestName;
@@ -40,6 +41,10 @@ public final class BrokerSettings {
         Property<?> ofClient = ofClient(name);
         if (ofClient != null) {
             return ofClient;
+        }
+        Property<?> ofListener = ConnectionLimitProperties.find(name);
+        if (ofListener != null) {
+            return ofListener;
         }
         KafkaSettings.Row row = KafkaSettings.find(name);
         Matcher prefixed = PREFIXED.matcher(name);

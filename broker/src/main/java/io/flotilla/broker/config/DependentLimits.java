@@ -8,6 +8,8 @@ import static io.flotilla.broker.config.properties.BrokerProperties.SOCKET_REQUE
 import static io.flotilla.broker.config.properties.GroupProperties.MAX_SESSION_TIMEOUT_MS;
 import static io.flotilla.broker.config.properties.GroupProperties.MIN_SESSION_TIMEOUT_MS;
 
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.ConnectionLimitProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.Property;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.NullMarked;
 final class DependentLimits {
     /** What a request may need beyond its largest batch. */
     private static final int REQUEST_OVERHEAD_BYTES = 1 << 20;
+
+    private static final int DEFAULT_REPLICAS = 3;
 
     private final ConfigDraft draft;
 
@@ -34,6 +38,25 @@ final class DependentLimits {
         // With fewer than two heartbeats per timeout, one late packet starts an election.
         limits.order(RAFT_HEARTBEAT_MS, 2, RAFT_ELECTION_MS);
         GroupKeys.TIMINGS.forEach(limits::fitHeartbeatIntoSession);
+        limits.requireMajority("transaction.state.log");
+        limits.requireMajority("share.coordinator.state.topic");
+        if (draft.get(BrokerProperties.MAX_CONNECTIONS_PER_IP) == 0
+                && draft.get(BrokerProperties.MAX_CONNECTIONS_OVERRIDES).isEmpty()) {
+            draft.problem(BrokerProperties.MAX_CONNECTIONS_PER_IP, ConnectionLimitProperties.BLOCKS_EVERY_CLIENT);
+        }
+    }
+
+    /** An internal topic commits on a majority, so its {@code min.isr} may ask for no more, or else for Kafka's default. */
+    private void requireMajority(String topic) {
+        String factor = topic + ".replication.factor";
+        int replicas = draft.values.get(factor) instanceof Number set ? set.intValue() : DEFAULT_REPLICAS;
+        int majority = Math.max(DEFAULT_REPLICAS, replicas) / 2 + 1;
+        if (draft.values.get(topic + ".min.isr") instanceof Number copies && copies.intValue() > majority) {
+            draft.problem(
+                    topic + ".min.isr",
+                    "a write commits on a majority of the replicas; for %d copies, set %s=%d"
+                            .formatted(copies.intValue(), factor, 2L * copies.intValue() - 1));
+        }
     }
 
     private void fitHeartbeatIntoSession(GroupKeys.Timing timing) {

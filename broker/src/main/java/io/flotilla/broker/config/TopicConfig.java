@@ -5,6 +5,8 @@ import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.properties.UnlistedTopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.wire.record.Compression;
 import java.util.Locale;
@@ -78,8 +80,8 @@ public record TopicConfig(
                 compression(TopicProperties.COMPRESSION_TYPE.value(topic, layers)),
                 compressionLevel(topic, layers),
                 TopicProperties.MESSAGE_TIMESTAMP_TYPE.value(topic, layers).equals("LogAppendTime"),
-                TopicProperties.TIMESTAMP_BEFORE_MAX_MS.value(topic, layers),
-                TopicProperties.TIMESTAMP_AFTER_MAX_MS.value(topic, layers),
+                timestampLimit(TopicProperties.TIMESTAMP_BEFORE_MAX_MS, topic, layers),
+                timestampLimit(TopicProperties.TIMESTAMP_AFTER_MAX_MS, topic, layers),
                 TopicProperties.FOLLOWER_READ.value(topic, layers).equals("linearizable"),
                 TopicProperties.WRITE_CACHING.value(topic, layers),
                 Durability.of(topic, layers),
@@ -92,6 +94,11 @@ public record TopicConfig(
                 TopicProperties.DELETE_RETENTION_MS.value(topic, layers),
                 layers.value(LogProperties.PRODUCER_ID_EXPIRATION_MS),
                 layers.value(LogProperties.CLEANUP_PAUSED));
+    }
+
+    private static long timestampLimit(TopicProperty<Long> side, Map<String, String> topic, ConfigLayers layers) {
+        return Math.min(
+                side.value(topic, layers), UnlistedTopicProperties.TIMESTAMP_DIFFERENCE_MAX_MS.value(topic, layers));
     }
 
     private static int compressionLevel(Map<String, String> topic, ConfigLayers layers) {

@@ -184,9 +184,15 @@ final class ConfigChanges {
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
-                    rules.checkBroker(before, after);
+                    rules.checkBroker(before, after, verbatim);
                     if (cordons != null) {
                         cordons.check(resource, before, after);
+                    }
+                    if (!verbatim) {
+                        ConfigRules.checkHostLimits(
+                                resource.isAllBrokers()
+                                        ? new ConfigLayers(new TreeMap<>(), after, layers.file())
+                                        : new ConfigLayers(after, layers.cluster(), layers.file()));
                     }
                     TopicPolicy.checkRules(resource, after, state.features);
                     new TieringRules(layers, state.features).checkBrokers(before, after);

@@ -65,7 +65,7 @@ public final class Dispatcher {
 
     /** A handler for one connection from an anonymous client to the listener of this name. */
     public ConnectionHandler client(String listener) {
-        return quotas.admitting(new KafkaConnection(this, limits, false, listener));
+        return quotas.admitting(listener, new KafkaConnection(this, limits, false, listener));
     }
 
     /** A handler for one connection from a client that the listener's authenticator must identify first. */
@@ -73,6 +73,7 @@ public final class Dispatcher {
         ListenerSettings listener = authenticator.settings();
         KafkaConnection requests = new KafkaConnection(this, limits, false, listener.name());
         return quotas.admitting(
+                listener.name(),
                 switch (listener.protocol()) {
                     case PLAINTEXT -> new RelayedConnection(requests, requests::setClientAddress, tickets);
                     case SSL ->

@@ -6,7 +6,8 @@ import org.jspecify.annotations.NullMarked;
  * How close a broker is to its connection limits.
  *
  * @param served the connections that count toward {@code max}
- * @param busiestHost the IP address with the most open connections; empty if none is open
+ * @param maxPerHost the limit of {@code busiestHost}
+ * @param busiestHost the IP address with the most open connections; empty if none is open. Below {@code max}, a host at its limit comes first
  * @param fromBusiestHost its connections, including those that wait
  */
 @NullMarked

@@ -42,8 +42,8 @@ public interface Network {
         throw new UnsupportedOperationException("this network has no TLS");
     }
 
-    /** Changes {@code max.connections} and {@code max.connections.per.ip}. Open connections stay open. */
-    default void limitConnections(int max, int maxPerHost) {}
+    /** Changes the limits of all listeners together. Open connections stay open. Does not block. */
+    default void limitConnections(ConnectionLimits limits) {}
 
     /** How many lanes of other brokers may be open at once, so that they leave slots for the links themselves. Never decreases. */
     default int maxLanes() {
@@ -58,6 +58,13 @@ public interface Network {
     interface Listener {
         /** The address actually bound (a requested port 0 is resolved). */
         InetSocketAddress address();
+
+        /**
+         * Changes how many connections this listener serves at once; further ones wait. Open connections stay open.
+         *
+         * @param servesBrokers whether a connection past a limit may be another broker's, which is then served
+         */
+        default void limitConnections(int max, boolean servesBrokers) {}
 
         /** Stops accepting; connections that are open stay open. */
         void close();

@@ -135,6 +135,11 @@ public final class Cleaner {
         metrics.cleanerMaxDirtyPercent.follow(() -> dirtyPercent);
     }
 
+    /** Changes {@code log.cleaner.io.max.bytes.per.second}. Any thread, one at a time. */
+    public void setRate(OptionalDouble bytesPerSecond) {
+        pace.set(bytesPerSecond);
+    }
+
     /** Begins, after a pause. */
     public void start() {
         for (int i = 0; i < settings.threads(); i++) {

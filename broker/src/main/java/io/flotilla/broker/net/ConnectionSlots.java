@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,24 @@ final class ConnectionSlots {
         REFUSED
     }
 
+    /** One listener's limit, which has no headroom. The lock of the slots guards it. */
+    static final class ListenerSlots {
+        private int max = Integer.MAX_VALUE;
+        private boolean servesBrokers = true;
+
+        /** Its connections that count as SERVED or HEADROOM. */
+        private int served;
+
+        private boolean hasFreeSlot() {
+            return served < max;
+        }
+    }
+
+    /** Tells a host's own limit, or else returns the given one. Must not block. */
+    interface HostLimits {
+        int limitOf(InetAddress host, int otherwise);
+    }
+
     /** One connection's claim, which must be {@linkplain #release released} once. */
     static final class Slot {
         /** The decision when the connection arrived. */
@@ -56,9 +75,11 @@ final class ConnectionSlots {
         final CompletableFuture<Void> turn = new CompletableFuture<>();
 
         private final InetAddress host;
+        private final ListenerSlots listener;
         private Admission countedAs;
 
-        private Slot(InetAddress host, Admission admission) {
+        private Slot(InetAddress host, ListenerSlots listener, Admission admission) {
+            this.listener = listener;
             this.host = host;
             this.admission = admission;
             this.countedAs = admission;
@@ -80,12 +101,13 @@ final class ConnectionSlots {
     }
 
     private final int maxWaiting;
+    private final HostLimits hostLimits;
     private final Counts total = new Counts();
 
     /** Only hosts with an open connection. */
     private final Map<InetAddress, Counts> byHost = new HashMap<>();
 
-    /** Oldest first; empty while a slot is free. */
+    /** Oldest first. For each of them, the broker or its listener has no free slot. */
     private final Set<Slot> waiting = new LinkedHashSet<>();
 
     private int max;
@@ -97,7 +119,8 @@ final class ConnectionSlots {
     /** Never shrinks, because open lanes keep their slots. */
     private int maxLanes = Network.MIN_LANES;
 
-    ConnectionSlots(int max, int maxPerHost, int maxWaiting) {
+    ConnectionSlots(int max, int maxPerHost, int maxWaiting, HostLimits hostLimits) {
+        this.hostLimits = hostLimits;
         this.maxWaiting = maxWaiting;
         limit(max, maxPerHost);
     }
@@ -110,12 +133,18 @@ final class ConnectionSlots {
         serveWaiting();
     }
 
+    synchronized void limit(ListenerSlots listener, int max, boolean servesBrokers) {
+        listener.max = max;
+        listener.servesBrokers = servesBrokers;
+        serveWaiting();
+    }
+
     synchronized int maxLanes() {
         return maxLanes;
     }
 
-    synchronized Slot claim(InetAddress host) {
-        Slot slot = new Slot(host, decide(countsOf(host)));
+    synchronized Slot claim(InetAddress host, ListenerSlots listener) {
+        Slot slot = new Slot(host, listener, decide(countsOf(host), limitOf(host), listener));
         count(slot, 1);
         if (slot.admission == Admission.WAITING) {
             waiting.add(slot);
@@ -134,29 +163,38 @@ final class ConnectionSlots {
     }
 
     synchronized ConnectionUsage usage() {
-        Optional<InetAddress> busiest =
-                byHost.keySet().stream().max(Comparator.comparingInt(host -> countsOf(host).open));
+        boolean isFull = total.of(Admission.SERVED) >= max;
+        // A blocked host is no shortage, and a gateway must not hide a host that has reached its limit.
+        Optional<InetAddress> busiest = byHost.keySet().stream()
+                .filter(host -> limitOf(host) > 0)
+                .max(Comparator.comparing((InetAddress host) -> !isFull && countsOf(host).open >= limitOf(host))
+                        .thenComparingInt(host -> countsOf(host).open));
         return new ConnectionUsage(
                 total.of(Admission.SERVED),
                 max,
-                maxPerHost,
+                busiest.map(this::limitOf).orElse(maxPerHost),
                 busiest.map(InetAddress::getHostAddress).orElse(""),
                 busiest.map(host -> countsOf(host).open).orElse(0));
     }
 
-    private Admission decide(Counts host) {
-        if (host.open < maxPerHost) {
-            if (total.of(Admission.SERVED) < max) {
+    private int limitOf(InetAddress host) {
+        return hostLimits.limitOf(host, maxPerHost);
+    }
+
+    private Admission decide(Counts host, int hostLimit, ListenerSlots listener) {
+        if (host.open < hostLimit) {
+            if (listener.hasFreeSlot() && total.of(Admission.SERVED) < max) {
                 return Admission.SERVED;
             }
-            if (hasHeadroomFor(host)) {
+            if (listener.hasFreeSlot() && hasHeadroomFor(host)) {
                 return Admission.HEADROOM;
             }
             if (waiting.size() < maxWaiting) {
                 return Admission.WAITING;
             }
         }
-        boolean hasRoom = host.of(Admission.BROKERS_ONLY) < maxLanes + LINKS_PER_HOST
+        boolean hasRoom = listener.servesBrokers
+                && host.of(Admission.BROKERS_ONLY) < maxLanes + LINKS_PER_HOST
                 && total.of(Admission.BROKERS_ONLY) < maxLanes + LINKS_TOTAL;
         return hasRoom ? Admission.BROKERS_ONLY : Admission.REFUSED;
     }
@@ -168,13 +206,16 @@ final class ConnectionSlots {
     }
 
     private void serveWaiting() {
-        while (!waiting.isEmpty() && total.of(Admission.SERVED) < max) {
-            Slot oldest = waiting.iterator().next();
-            waiting.remove(oldest);
-            count(oldest, -1);
-            oldest.countedAs = Admission.SERVED;
-            count(oldest, 1);
-            oldest.turn.complete(null);
+        Iterator<Slot> oldestFirst = waiting.iterator();
+        while (oldestFirst.hasNext() && total.of(Admission.SERVED) < max) {
+            Slot slot = oldestFirst.next();
+            if (slot.listener.hasFreeSlot()) {
+                oldestFirst.remove();
+                count(slot, -1);
+                slot.countedAs = Admission.SERVED;
+                count(slot, 1);
+                slot.turn.complete(null);
+            }
         }
     }
 
@@ -182,6 +223,9 @@ final class ConnectionSlots {
         Counts host = countsOf(slot.host);
         host.add(slot.countedAs, change);
         total.add(slot.countedAs, change);
+        if (slot.countedAs == Admission.SERVED || slot.countedAs == Admission.HEADROOM) {
+            slot.listener.served += change;
+        }
         if (host.open == 0) {
             byHost.remove(slot.host);
         }

@@ -2,6 +2,7 @@ package io.flotilla.broker.net;
 
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.ConnectionLimits;
 import io.flotilla.broker.env.ConnectionUsage;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.ListenerSecurity;
@@ -13,6 +14,7 @@ import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.ConnectionSlots.Admission;
+import io.flotilla.broker.net.ConnectionSlots.ListenerSlots;
 import io.flotilla.broker.peer.BrokersOnly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -30,6 +32,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -40,6 +45,7 @@ public final class NettyNetwork implements Network {
     private static final Logger LOG = LoggerFactory.getLogger(NettyNetwork.class);
     private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final int DNS_THREADS = 8;
+    private static final long DNS_REFRESH_SECONDS = 30;
     private static final String TRUSTED_PROXIES = "listener.name.NAME.proxy.protocol.trusted.proxies";
 
     /**
@@ -54,6 +60,7 @@ public final class NettyNetwork implements Network {
     private final NetworkLimits limits;
     private final Metrics metrics;
     private final ConnectionSlots slots;
+    private final HostOverrides overrides;
     private final HostResolver resolver;
 
     private final ConnectionMemory unauthenticated;
@@ -74,8 +81,11 @@ public final class NettyNetwork implements Network {
         this.scheduler = scheduler;
         this.limits = limits;
         this.metrics = metrics;
-        this.slots = new ConnectionSlots(limits.maxConnections(), limits.maxConnectionsPerIp(), limits.backlog());
-        this.resolver = new HostResolver(InetAddress::getByName, scheduler.pool("dns", DNS_THREADS), logThrottle);
+        Executor dnsThreads = scheduler.pool("dns", DNS_THREADS);
+        this.overrides = new HostOverrides(InetAddress::getAllByName, dnsThreads, logThrottle);
+        this.slots = new ConnectionSlots(
+                limits.maxConnections(), limits.maxConnectionsPerIp(), limits.backlog(), overrides::limitOf);
+        this.resolver = new HostResolver(InetAddress::getByName, dnsThreads, logThrottle);
         metrics.connections.follow(slots::open);
         metrics.unauthenticatedBytes.follow(memory.pool(Pool.LOGINS)::usedBytes);
     }
@@ -96,6 +106,7 @@ public final class NettyNetwork implements Network {
         ProxyAcceptor proxies = security == null || security.proxies() == null
                 ? null
                 : new ProxyAcceptor(security.proxies(), limits.backlog(), logThrottle);
+        ListenerSlots listener = new ListenerSlots();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(scheduler.group())
                 .channel(scheduler.transport().serverChannel())
@@ -104,7 +115,10 @@ public final class NettyNetwork implements Network {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        accept(channel, proxies, client -> serve(channel, client, maxFrameBytes, security, handlers));
+                        accept(
+                                channel,
+                                proxies,
+                                client -> serve(channel, client, listener, maxFrameBytes, security, handlers));
                     }
                 });
         if (limits.sendBufferBytes() > 0) {
@@ -121,7 +135,11 @@ public final class NettyNetwork implements Network {
             throw new IOException("cannot listen on " + NettyConnection.describe(address) + ": " + why, bound.cause());
         }
         scheduler.channels().add(bound.channel());
-        return new BoundListener(bound.channel());
+        Future<?> refreshes = bound.channel()
+                .eventLoop()
+                .scheduleWithFixedDelay(overrides::refresh, DNS_REFRESH_SECONDS, DNS_REFRESH_SECONDS, TimeUnit.SECONDS);
+        bound.channel().closeFuture().addListener(closed -> refreshes.cancel(false));
+        return new BoundListener(bound.channel(), slots, listener);
     }
 
     @Override
@@ -148,8 +166,9 @@ public final class NettyNetwork implements Network {
     }
 
     @Override
-    public void limitConnections(int max, int maxPerHost) {
-        slots.limit(max, maxPerHost);
+    public void limitConnections(ConnectionLimits connections) {
+        overrides.set(connections.overrides());
+        slots.limit(connections.max(), connections.maxPerHost());
     }
 
     @Override
@@ -213,10 +232,11 @@ public final class NettyNetwork implements Network {
     private void serve(
             SocketChannel channel,
             InetSocketAddress remote,
+            ListenerSlots listener,
             int maxFrameBytes,
             ListenerSecurity security,
             Supplier<ConnectionHandler> handlers) {
-        ConnectionSlots.Slot slot = slots.claim(remote.getAddress());
+        ConnectionSlots.Slot slot = slots.claim(remote.getAddress(), listener);
         channel.closeFuture().addListener(closed -> slots.release(slot));
         if (slot.admission == Admission.REFUSED) {
             channel.close();
@@ -230,7 +250,7 @@ public final class NettyNetwork implements Network {
             } else if (slot.admission == Admission.WAITING) {
                 logThrottle.log(
                         LOG.atWarn(),
-                        "The connection from {} waits until another one closes: max.connections are open",
+                        "The connection from {} waits until another one closes: max.connections of the broker or the listener are open",
                         NettyConnection.describe(remote));
                 handler = new WaitingConnection(handler, slot.turn);
             }
@@ -255,7 +275,7 @@ public final class NettyNetwork implements Network {
         logThrottle.log(
                 LOG.atWarn(),
                 "Refusing a connection from {}: max.connections are open and {} more wait, or its host has reached"
-                        + " max.connections.per.ip",
+                        + " max.connections.per.ip or its override",
                 remote,
                 limits.backlog());
     }
@@ -282,7 +302,12 @@ public final class NettyNetwork implements Network {
         return connection;
     }
 
-    private record BoundListener(Channel channel) implements Listener {
+    private record BoundListener(Channel channel, ConnectionSlots slots, ListenerSlots own) implements Listener {
+        @Override
+        public void limitConnections(int max, boolean servesBrokers) {
+            slots.limit(own, max, servesBrokers);
+        }
+
         @Override
         public InetSocketAddress address() {
             return (InetSocketAddress) channel.localAddress();

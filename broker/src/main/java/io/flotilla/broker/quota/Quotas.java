@@ -41,6 +41,11 @@ public final class Quotas {
         connectionRate.setBrokerRate(perSecond);
     }
 
+    /** As {@link #setMaxConnectionRate(int)}, for one listener. */
+    public void setMaxConnectionRate(String listener, int perSecond) {
+        connectionRate.setListenerRate(listener, perSecond);
+    }
+
     /** Whether no quota is set; callers then skip all accounting. */
     public boolean isEmpty() {
         return table.entities().isEmpty();
@@ -66,10 +71,10 @@ public final class Quotas {
     }
 
     /** Returns a handler that holds a client's new connection to the connection rates before the given one serves it. */
-    public ConnectionHandler admitting(ConnectionHandler client) {
-        return isEmpty() && !connectionRate.limitsBroker()
+    public ConnectionHandler admitting(String listener, ConnectionHandler client) {
+        return isEmpty() && !connectionRate.limits(listener)
                 ? client
-                : new AdmittedConnection(client, ip -> connectionRate.admit(table.forIp(ip)));
+                : new AdmittedConnection(client, ip -> connectionRate.admit(listener, table.forIp(ip)));
     }
 
     /** Compares by identity: images share the table until a quota changes, and this runs for every request. */

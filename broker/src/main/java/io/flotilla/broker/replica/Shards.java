@@ -179,6 +179,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         return Optional.ofNullable(remoteReads).map(RemoteReads::health);
     }
 
+    /** Empty on a broker without an object store. */
+    public Optional<RemoteReads> remoteReads() {
+        return Optional.ofNullable(remoteReads);
+    }
+
     /** The shards write its summaries. */
     public LogBursts logBursts() {
         return logBursts;

@@ -73,7 +73,7 @@ class BrokerConfigTest {
             log.dir                   | ''                       | must not be empty
             listeners                 | SSL://127.0.0.1:9092     | listener SSL uses SSL
             listeners                 | PLAINTEXT://127.0.0.1    | has no port
-            listeners                 | PLAINTEXT://::1:9092     | write an IPv6 address in [brackets]
+            listeners                 | PLAINTEXT://fd00::1      | an IPv6 address needs a port too
             listeners                 | PLAINTEXT://h:70000      | '70000' is not a port
             listeners                 | PLAINTEXT://a:1,PLAINTEXT://b:2 | PLAINTEXT appears twice
             controller.quorum.voters  | 127.0.0.1:9092           | must be id@host:port

@@ -44,6 +44,49 @@ class KafkaFilesTest {
                 .doesNotContain("log.retention.hours", "listener");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"::1", "fd00::", "fd00:0:0:0:0:0:0:7", "::ffff:10.0.0.7", "fe80::1%eth0"})
+    void anIpv6AddressNeedsNoBrackets(String host) {
+        BrokerConfig config = config(
+                "listeners=PLAINTEXT://:::9092 advertised.listeners=PLAINTEXT://%1$s:9092 controller.quorum.voters=1@%1$s:9092"
+                        .formatted(host));
+
+        assertThat(config.listeners().advertised()).hasToString("[PLAINTEXT://[" + host + "]:9092]");
+        assertThat(config.voters().get(1).host()).isEqualTo(host);
+    }
+
+    @Test
+    void overridesNameHostsAsInKafka() {
+        BrokerConfig config = config(
+                "max.connections.per.ip=0 max.connections.per.ip.overrides=gate-1.example:100,::1:5,[fd00::7]:0,");
+
+        assertThat(config.get(BrokerProperties.MAX_CONNECTIONS_OVERRIDES))
+                .isEqualTo(Map.of("gate-1.example", 100, "::1", 5, "fd00::7", 0));
+        assertThat(config.warning()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "quota.producer.default, 9223372036854775807, 1000000, flotilla quota set",
+        "quota.consumer.default, 9223372036854775807, 1000000, flotilla quota set",
+        "log.message.timestamp.difference.max.ms, 9223372036854775807, 1000, log.message.timestamp.before.max.ms",
+        "group.share.max.groups, 10, 3, ACLs",
+        "transaction.state.log.min.isr, 2, 3, transaction.state.log.replication.factor=5",
+        "share.coordinator.state.topic.min.isr, 2, 3, share.coordinator.state.topic.replication.factor=5",
+        "max.connections.per.ip, 2147483647, 0, max.connections.per.ip.overrides"
+    })
+    void aLimitThatWouldNotHoldIsRefusedWithWhatToUseInstead(String name, String kafkas, String limit, String advice) {
+        assertThat(config(name + "=" + kafkas).nodeId()).isEqualTo(1);
+        assertThatThrownBy(() -> config(name + "=" + limit)).hasMessageContainingAll(name, advice);
+    }
+
+    @Test
+    void aMajorityOfFiveMeetsAMinimumOfThree() {
+        assertThat(config("transaction.state.log.min.isr=3 transaction.state.log.replication.factor=5")
+                        .nodeId())
+                .isEqualTo(1);
+    }
+
     @Test
     void aFileOfTheZooKeeperEraHasItsBrokerId() {
         BrokerConfig config = BrokerConfig.of(Map.of("broker.id", "0", "zookeeper.connect", "localhost:2181"));

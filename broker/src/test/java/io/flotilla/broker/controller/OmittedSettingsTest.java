@@ -102,7 +102,7 @@ class OmittedSettingsTest extends SettingRequests {
         reach(6);
         assertThat(create("t", name + "=" + value)).isNull();
         assertThat(own("t")).containsExactly(name);
-        assertThat(SettingScope.TOPIC.takesEffect(name)).isFalse();
+        assertThat(SettingScope.TOPIC.takesEffect(name)).isEqualTo(name.endsWith(".max.ms"));
         assertThat(TopicProperties.describing(Map.of()))
                 .noneMatch(property -> property.name().equals(name));
     }

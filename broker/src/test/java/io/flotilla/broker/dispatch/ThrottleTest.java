@@ -268,6 +268,16 @@ class ThrottleTest {
     }
 
     @Test
+    void newConnectionsWaitForTheRateOfTheirOwnListener() {
+        test.quotas.setMaxConnectionRate("OTHER", 1);
+        test.quotas.setMaxConnectionRate("PLAINTEXT", 10);
+        connectAndAsk(30);
+        assertThat(served()).isEqualTo(10);
+        loop.advance(2_000);
+        assertThat(served()).isEqualTo(30);
+    }
+
+    @Test
     void anAddressOverItsRateIsClosedAfterASecond() {
         test.set(new QuotaEntity(null, null, DEFAULT), QuotaKey.CONNECTION, 1000);
         test.set(new QuotaEntity(null, null, "10.0.0.7"), QuotaKey.CONNECTION, 2);

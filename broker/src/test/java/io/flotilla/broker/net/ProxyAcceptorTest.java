@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.LoggedLines;
 import io.flotilla.broker.config.listeners.ListenerProperties;
+import io.flotilla.broker.env.ConnectionLimits;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.TrustedProxies;
 import io.flotilla.broker.metrics.Metrics;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -154,6 +156,15 @@ class ProxyAcceptorTest extends NettyNetworkFixture {
         };
         assertThatThrownBy(() -> channel.eventLoop().submit(readWhileStopped).get())
                 .hasCauseInstanceOf(ReadGate.StoppedException.class);
+    }
+
+    @Test
+    void anOverrideAppliesToTheClientAndNotToTheProxy() throws Exception {
+        listen(NettyTransport.best(), LIMITS, LOOPBACK);
+        network.limitConnections(new ConnectionLimits(100, 100, Map.of("127.0.0.1", 0, "192.0.2.7", 0)));
+
+        awaitEcho(send(followedBy(header(V1.replace(".7", ".8")), REQUEST)), REQUEST);
+        awaitClosed(send(followedBy(header(V1), REQUEST)));
     }
 
     @Test

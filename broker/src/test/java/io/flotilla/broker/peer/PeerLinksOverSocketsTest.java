@@ -6,6 +6,7 @@ import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.ConnectionLimits;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.SystemClock;
@@ -191,7 +192,7 @@ class PeerLinksOverSocketsTest {
     @ParameterizedTest
     @CsvSource({"1000, 128", "10000, 130"})
     void loopsBeyondTheLimitOfLanesShareTheLinksConnection(int maxConnections, int lanes) throws IOException {
-        two.network.limitConnections(maxConnections, maxConnections);
+        two.network.limitConnections(new ConnectionLimits(maxConnections, maxConnections, Map.of()));
         int loops = Network.MIN_LANES + 2;
         Broker large = new Broker(3, loops);
         try {

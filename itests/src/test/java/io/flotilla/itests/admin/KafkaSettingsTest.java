@@ -8,6 +8,7 @@ import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.KafkaSettings;
 import io.flotilla.broker.config.read.Property;
 import java.util.Collection;
 import java.util.List;
@@ -36,6 +37,15 @@ class KafkaSettingsTest {
                     .as("%s is described", key.name)
                     .isTrue();
         });
+    }
+
+    @Test
+    void noPatternIgnoresASettingOfKafka() {
+        assertThat(BROKER)
+                .filteredOn(key -> BrokerSettings.find(key.name).whyIgnored().isPresent())
+                .filteredOn(key -> !BrokerProperties.all().containsKey(key.name))
+                .extracting(key -> key.name)
+                .isSubsetOf(KafkaSettings.rows().keySet());
     }
 
     @Test

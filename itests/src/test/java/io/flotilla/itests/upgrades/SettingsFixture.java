@@ -79,8 +79,13 @@ record SettingsFixture(Clients clients) {
         cli.out("topic create " + TOPIC.name() + " -p 1" + options(TOPIC_SETTINGS));
         CLUSTER_SETTINGS.entrySet().forEach(setting -> cli.out("cluster config set " + setting));
         cli.out("acl create --principal " + ANALYSTS + " --operation read --topic " + TOPIC.name());
-        cli.out("topic create " + HELD_TOPIC.name() + " -p 1" + options(FORMAT_6_SETTINGS));
+        // A slow producer would exceed this limit.
+        Map<String, String> timestampLimit = Map.of("message.timestamp.difference.max.ms", "1000");
+        Map<String, String> atCreation = new HashMap<>(FORMAT_6_SETTINGS);
+        atCreation.keySet().removeAll(timestampLimit.keySet());
+        cli.out("topic create " + HELD_TOPIC.name() + " -p 1" + options(atCreation));
         clients.produce(new TopicPartition(HELD_TOPIC.name(), 0), "unread");
+        cli.out("topic alter " + HELD_TOPIC.name() + options(timestampLimit));
         // A setting that guards data survives its omission, and becomes implicit.
         List<AlterConfigsRequest.Config> others = FORMAT_6_SETTINGS.entrySet().stream()
                 .filter(setting -> !setting.getKey().equals(IMPLICIT))

@@ -3,6 +3,7 @@ package io.flotilla.testkit.internal;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.ConnectionLimits;
 import io.flotilla.broker.env.ConnectionUsage;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FrameAdmission;
@@ -65,8 +66,8 @@ final class BreakableNetwork implements Network {
     }
 
     @Override
-    public void limitConnections(int max, int maxPerHost) {
-        network.limitConnections(max, maxPerHost);
+    public void limitConnections(ConnectionLimits limits) {
+        network.limitConnections(limits);
     }
 
     @Override

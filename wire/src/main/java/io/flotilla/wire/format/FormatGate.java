@@ -99,6 +99,8 @@ public enum FormatGate {
     CLOSED_TOPICS(9),
     /** The metadata and the object store's mark share a token, which an older metadata leader would drop. */
     STORE_TOKENS(9),
+    /** An older broker cannot read {@code max.connections.per.ip=0}. */
+    ZERO_CONNECTIONS_PER_IP(9),
     /** Every broker gives a built-in dead-letter topic the ACLs of its source, and hides it from pattern subscribers. */
     BUILT_IN_DEAD_LETTERS(9);
 

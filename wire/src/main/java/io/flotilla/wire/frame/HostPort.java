@@ -1,5 +1,7 @@
 package io.flotilla.wire.frame;
 
+import java.util.regex.Pattern;
+
 /**
  * A host name or address, and a port.
  *
@@ -8,8 +10,14 @@ package io.flotilla.wire.frame;
 public record HostPort(String host, int port) {
     private static final int MAX_PORT = 65535;
 
+    /** Eight groups, or fewer around a {@code ::}. An IPv4 address may stand for the last two, and a zone may follow. */
+    private static final Pattern IPV6 =
+            Pattern.compile("(?:(?:G:){7}G|(?:G:){6}V4|(?:G(?::G){0,6})?::(?:(?:G:){0,6}(?:G|V4))?)(?:%[\\w.-]+)?"
+                    .replace("G", "\\p{XDigit}{1,4}")
+                    .replace("V4", "\\d{1,3}(?:\\.\\d{1,3}){3}"));
+
     /**
-     * Reads {@code host:port}, {@code [v6]:port} or {@code :port}.
+     * Reads {@code host:port}, {@code [v6]:port}, {@code v6:port} or {@code :port}. As in Kafka, the port follows the last colon.
      *
      * @throws IllegalArgumentException saying what is wrong with the text
      */
@@ -21,8 +29,9 @@ public record HostPort(String host, int port) {
         String host = text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
-        } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("'" + text + "' is not host:port; write an IPv6 address in [brackets]");
+        } else if (host.indexOf(':') >= 0 && !IPV6.matcher(host).matches()) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not host:port; an IPv6 address needs a port too, as in [::1]:9092");
         }
         if (host.indexOf('/') >= 0 || host.indexOf('@') >= 0 || host.indexOf(' ') >= 0) {
             throw new IllegalArgumentException("'" + host + "' is not a host name or address");

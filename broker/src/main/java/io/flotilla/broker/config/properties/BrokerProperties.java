@@ -15,6 +15,7 @@ import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.HostPort;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -306,11 +307,22 @@ public final class BrokerProperties {
                             + " The default [grows with the machine](../operate/sizing.md#defaults-that-grow); Kafka's is no limit.");
 
     public static final Property<Integer> MAX_CONNECTIONS_PER_IP = LIMITS.integer("max.connections.per.ip")
-            .range(1, INT_MAX)
+            .range(0, INT_MAX)
             .byDefault("2147483647")
             .changeable()
             .doc("Connections from one address open at once; past it, new ones from there are closed, except those of"
-                    + " other brokers.");
+                    + " other brokers. At 0, only the hosts in `max.connections.per.ip.overrides` may connect.");
+
+    public static final Property<Map<String, Integer>> MAX_CONNECTIONS_OVERRIDES = LIMITS.parsed(
+                    "max.connections.per.ip.overrides",
+                    ValueType.STRING,
+                    "host:count,...",
+                    ConnectionLimitProperties::overrides)
+            .byDefault("")
+            .changeable()
+            .onceIgnored()
+            .doc("Addresses or host names with [their own limit](../operate/quotas.md#connection-limits) in place of"
+                    + " `max.connections.per.ip`; 0 blocks a host.");
 
     public static final Property<Long> CONNECTIONS_MAX_IDLE_MS = LIMITS.longInteger("connections.max.idle.ms")
             .range(1, LONG_MAX)

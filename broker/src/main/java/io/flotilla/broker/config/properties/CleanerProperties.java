@@ -29,6 +29,7 @@ public final class CleanerProperties {
     public static final Property<Double> IO_BYTES_PER_SECOND = SECTION.decimal("log.cleaner.io.max.bytes.per.second")
             .range(1, LONG_MAX)
             .byDefault("9223372036854775807")
+            .changeable()
             .doc("Most bytes that compaction reads and writes in a second, all partitions together."
                     + " If not set, 64 MiB for each disk, or more on a fast one."
                     + " It also [yields to producers](../internals/storage.md#sharing-the-disk) on a saturated disk.");

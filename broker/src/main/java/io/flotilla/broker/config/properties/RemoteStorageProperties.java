@@ -95,6 +95,14 @@ public final class RemoteStorageProperties {
             .doc("How long a download may take before its readers get the retriable KAFKA_STORAGE_ERROR. Other"
                     + " partitions of a fetch never wait for it.");
 
+    public static final Property<Long> FETCH_RATE = SECTION.longInteger("remote.log.manager.fetch.max.bytes.per.second")
+            .range(1, Long.MAX_VALUE)
+            .byDefault("9223372036854775807")
+            .changeable()
+            .onceIgnored()
+            .doc("Bytes of records that a broker serves from the object store per second, to all readers together."
+                    + " Local records and restores never wait for it.");
+
     private RemoteStorageProperties() {}
 
     /** Whether users may put credentials into a property's value by mistake, so that no message may quote it. */

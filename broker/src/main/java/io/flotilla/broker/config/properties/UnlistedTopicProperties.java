@@ -15,6 +15,15 @@ public final class UnlistedTopicProperties {
             .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .doc("The names of the topic's settings that brokers describe as defaults."));
 
+    public static final TopicProperty<Long> TIMESTAMP_DIFFERENCE_MAX_MS = new TopicProperty<>(
+            Property.longInteger("message.timestamp.difference.max.ms")
+                    .range(0, Long.MAX_VALUE)
+                    .byDefault("9223372036854775807")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
+                    .doc("Lowers message.timestamp.before.max.ms and message.timestamp.after.max.ms to this value."),
+            List.of(),
+            MirrorPolicy.IF_SET);
+
     /** Described only where set, so that a reconciler finds what it has written. */
     public static final List<TopicProperty<?>> OF_KAFKA_3 = List.of(
             unlisted(Property.text("message.format.version")
@@ -23,11 +32,7 @@ public final class UnlistedTopicProperties {
             unlisted(Property.bool("message.downconversion.enable")
                     .since(FormatGate.SETTINGS_OF_FORMAT_6)
                     .doc(Property.NO_EFFECT + "brokers never convert records to an older format.")),
-            unlisted(Property.longInteger("message.timestamp.difference.max.ms")
-                    .range(0, Long.MAX_VALUE)
-                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
-                    .doc(Property.NO_EFFECT
-                            + "use message.timestamp.before.max.ms and message.timestamp.after.max.ms.")));
+            TIMESTAMP_DIFFERENCE_MAX_MS);
 
     /** Described only where set. */
     public static final TopicProperty<Boolean> CLOSED = new TopicProperty<>(

@@ -98,5 +98,14 @@ public final class UploadProperties {
             .byDefault("10")
             .doc("Threads that upload and delete objects. A partition uses one at a time.");
 
+    public static final Property<Long> COPY_RATE = SECTION.longInteger("remote.log.manager.copy.max.bytes.per.second")
+            .range(1, Long.MAX_VALUE)
+            .byDefault("9223372036854775807")
+            .changeable()
+            .onceIgnored()
+            .doc(
+                    "Bytes of records that a broker uploads per second, for tiering and backups together. It pauses between"
+                            + " whole objects, and partitions take turns. `cluster health` reports backups that fall behind.");
+
     private UploadProperties() {}
 }

@@ -30,7 +30,7 @@ public record ConfigLayers(
     /** The value that counts; null when nobody sets one and the property has no default. */
     public <T> T value(Property<T> property) {
         List<Setting> settings = settings(property);
-        return settings.isEmpty() ? null : property.parse(settings.get(0).value());
+        return settings.isEmpty() ? null : property.parseStored(settings.get(0).value());
     }
 
     /** The value that somebody set in any layer, for a property whose default is derived. */
@@ -42,7 +42,7 @@ public record ConfigLayers(
     /** The value that was set at run time, if any. */
     public <T> Optional<T> dynamicValue(Property<T> property) {
         return Optional.ofNullable(broker.getOrDefault(property.name(), cluster.get(property.name())))
-                .map(property::parse);
+                .map(property::parseStored);
     }
 
     private static void add(List<Setting> settings, String name, String value, ConfigSource source) {

@@ -36,6 +36,7 @@ public final class Property<T> {
     private final boolean perListener;
     private final FormatGate gate;
     private final boolean guardsData;
+    private final boolean onceIgnored;
     private final String doc;
 
     private Property(Draft<T> draft, String doc) {
@@ -48,6 +49,7 @@ public final class Property<T> {
         this.perListener = draft.perListener;
         this.gate = draft.gate;
         this.guardsData = draft.guardsData;
+        this.onceIgnored = draft.onceIgnored;
         this.doc = doc;
         this.defaultText = draft.defaultText;
         this.defaultValue = defaultText == null ? null : parse(defaultText);
@@ -135,6 +137,18 @@ public final class Property<T> {
             return parser.apply(trimmed);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + trimmed + "' is not allowed; must be " + allowed, e);
+        }
+    }
+
+    /** As {@link #parse}, for a text from the metadata or a backup; see {@link Draft#onceIgnored}. */
+    public T parseStored(String text) {
+        try {
+            return parse(text);
+        } catch (IllegalArgumentException notAllowed) {
+            if (onceIgnored) {
+                return defaultValue;
+            }
+            throw notAllowed;
         }
     }
 
@@ -247,6 +261,7 @@ public final class Property<T> {
         private boolean perListener;
         private FormatGate gate;
         private boolean guardsData;
+        private boolean onceIgnored;
         private Section section;
         private long minimum;
 
@@ -335,6 +350,12 @@ public final class Property<T> {
         /** Any value but the default guards data; see {@code StickySettings}. */
         public Draft<T> guardsData() {
             guardsData = true;
+            return this;
+        }
+
+        /** An older release stored any value and ignored it. So a stored value that is not allowed counts as the default. */
+        public Draft<T> onceIgnored() {
+            onceIgnored = true;
             return this;
         }
 

@@ -2,6 +2,8 @@ package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.SettingScope;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.ConnectionLimitProperties;
 import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.RetentionHold;
@@ -13,6 +15,7 @@ import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 
 /** Which dynamic configuration is accepted. Checked before it is stored, so that whoever reads it need not. Made for one request. */
@@ -25,7 +28,10 @@ public final class ConfigRules {
      * @throws Refusal when any of it is unknown, malformed, or contradicts the rest
      */
     public void checkTopic(SortedMap<String, String> configs, ConfigLayers layers) {
-        configs.forEach((name, value) -> parse(topicProperty(name).property(), value, ErrorCode.INVALID_CONFIG));
+        configs.forEach((name, value) -> {
+            Property<?> property = topicProperty(name).property();
+            parse(property, () -> property.parse(value), ErrorCode.INVALID_CONFIG);
+        });
         if (RetentionHold.of(configs).isOn()
                 && TopicProperties.CLEANUP_POLICY.value(configs, layers).equals(List.of("compact"))) {
             throw new Refusal(
@@ -47,8 +53,12 @@ public final class ConfigRules {
         }
     }
 
-    /** Checks everything that is to be set on brokers; see {@link #checkTopic}. */
-    public void checkBroker(SortedMap<String, String> before, SortedMap<String, String> configs) {
+    /**
+     * Checks everything that is to be set on brokers; see {@link #checkTopic}. A value that an older release stored blocks no change.
+     *
+     * @param isRestore whether all values were stored before
+     */
+    public void checkBroker(SortedMap<String, String> before, SortedMap<String, String> configs, boolean isRestore) {
         configs.forEach((name, value) -> {
             Property<?> property = brokerProperty(name);
             if (property.perListener() && value != null && value.equals(before.get(name))) {
@@ -56,13 +66,36 @@ public final class ConfigRules {
                 return;
             }
             // Kafka has this code for brokers, and INVALID_CONFIG for all else.
-            parse(property, value, ErrorCode.INVALID_REQUEST);
+            if (isRestore || value.equals(before.get(name))) {
+                parse(property, () -> property.parseStored(value), ErrorCode.INVALID_REQUEST);
+            } else {
+                parse(property, () -> property.parse(value), ErrorCode.INVALID_REQUEST);
+                requireLowerCaseListener(name);
+            }
             if (!BrokerSettings.isAlterable(property)) {
                 throw new Refusal(
                         ErrorCode.INVALID_REQUEST,
                         name + " cannot be changed while brokers run; set it in the properties file and restart");
             }
         });
+    }
+
+    private static void requireLowerCaseListener(String name) {
+        String lowerCase = name.toLowerCase(Locale.ROOT);
+        if (ConnectionLimitProperties.find(name) != null && !name.equals(lowerCase)) {
+            throw new Refusal(ErrorCode.INVALID_REQUEST, name + " would have no effect; write " + lowerCase);
+        }
+    }
+
+    /** Refuses limits that admit no host, since nobody could connect to undo them. */
+    public static void checkHostLimits(ConfigLayers after) {
+        if (after.value(BrokerProperties.MAX_CONNECTIONS_PER_IP) == 0
+                && after.value(BrokerProperties.MAX_CONNECTIONS_OVERRIDES).values().stream()
+                        .allMatch(max -> max == 0)) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REQUEST,
+                    BrokerProperties.MAX_CONNECTIONS_PER_IP + ": " + ConnectionLimitProperties.BLOCKS_EVERY_CLIENT);
+        }
     }
 
     /** Checks everything that is to be set on one group; see {@link #checkTopic}. */
@@ -141,9 +174,9 @@ public final class ConfigRules {
         return property;
     }
 
-    private static void parse(Property<?> property, String value, ErrorCode error) {
+    private static void parse(Property<?> property, Runnable parsing, ErrorCode error) {
         try {
-            property.parse(value);
+            parsing.run();
         } catch (IllegalArgumentException e) {
             throw new Refusal(error, property.name() + ": " + e.getMessage());
         }

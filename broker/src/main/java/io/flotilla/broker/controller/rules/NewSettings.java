@@ -2,9 +2,11 @@ package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.IgnoredSettings;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -47,6 +49,10 @@ public final class NewSettings {
             for (String name : values.keySet()) {
                 scope().find(name).ifPresent(setting -> Refusal.unlessFormat(setting, features));
             }
+        }
+        Property<Integer> perIp = BrokerProperties.MAX_CONNECTIONS_PER_IP;
+        if (scope() == SettingScope.BROKER && perIp.valueIn(values) == 0) {
+            Refusal.unlessFormat(perIp + "=0", FormatGate.ZERO_CONNECTIONS_PER_IP, features);
         }
         if (features.allows(FormatGate.LOWER_SETTING_MINIMUMS)) {
             return;

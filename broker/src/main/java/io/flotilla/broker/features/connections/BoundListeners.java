@@ -5,6 +5,8 @@ import io.flotilla.broker.authn.Authenticators;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.ConnectionLimitProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.dispatch.AddressTickets;
 import io.flotilla.broker.dispatch.Dispatcher;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -44,6 +46,7 @@ final class BoundListeners {
      */
     static BoundListeners bind(
             BrokerConfig config,
+            ConfigLayers layers,
             Network network,
             Dispatcher dispatcher,
             PeerLinks peers,
@@ -63,6 +66,7 @@ final class BoundListeners {
                         ? network.listen(address, maxRequestBytes, handlers)
                         : network.listen(address, maxRequestBytes, security, handlers);
                 bound.byName.put(listener.name(), socket);
+                bound.limit(listener, layers);
                 LOG.info(
                         "Broker {} listens on {} ({}, {})",
                         config.nodeId(),
@@ -75,6 +79,14 @@ final class BoundListeners {
             throw e;
         }
         return bound;
+    }
+
+    /** Applies a listener's own {@code max.connections}. */
+    void limit(ListenerConfig listener, ConfigLayers layers) {
+        Objects.requireNonNull(byName.get(listener.name()))
+                .limitConnections(
+                        layers.value(ConnectionLimitProperties.maxConnections(listener.name())),
+                        listener.servesBrokers());
     }
 
     /** Returns the bound address of the inter-broker listener. */

@@ -15,6 +15,7 @@ import io.flotilla.broker.dispatch.ControllerForwarder;
 import io.flotilla.broker.dispatch.Dispatcher;
 import io.flotilla.broker.dispatch.RequestLimits;
 import io.flotilla.broker.dispatch.steering.Steering;
+import io.flotilla.broker.env.ConnectionLimits;
 import io.flotilla.broker.env.ConnectionUsage;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.ListenerSecurity;
@@ -101,19 +102,37 @@ public final class ListenerComponent implements Component {
                 environment.clock(),
                 parts.metrics());
         parts.shards().watchRequestBudget(dispatcher::isBudgetExhausted);
+        ConfigLayers layers = parts.layers(parts.metadata().image());
+        limitConnections(layers);
         listeners = BoundListeners.bind(
-                config, environment.network(), dispatcher, parts.peerLinks(), authenticators, tickets, this::security);
+                config,
+                layers,
+                environment.network(),
+                dispatcher,
+                parts.peerLinks(),
+                authenticators,
+                tickets,
+                this::security);
     }
 
     @Override
     public void metadataChanged(MetadataImage image) {
         ConfigLayers layers = parts.layers(image);
+        limitConnections(layers);
+        BoundListeners started = listeners;
+        if (started != null) {
+            parts.config().listeners().all().forEach(listener -> started.limit(listener, layers));
+        }
+    }
+
+    private void limitConnections(ConfigLayers layers) {
         parts.environment()
                 .network()
-                .limitConnections(
+                .limitConnections(new ConnectionLimits(
                         layers.dynamicValue(BrokerProperties.MAX_CONNECTIONS)
                                 .orElse(parts.config().get(BrokerProperties.MAX_CONNECTIONS)),
-                        layers.value(BrokerProperties.MAX_CONNECTIONS_PER_IP));
+                        layers.value(BrokerProperties.MAX_CONNECTIONS_PER_IP),
+                        layers.value(BrokerProperties.MAX_CONNECTIONS_OVERRIDES)));
     }
 
     /** Starts a broker's status with its certificates and connections. Thread-safe. */

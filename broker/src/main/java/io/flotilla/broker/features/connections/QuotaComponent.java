@@ -2,7 +2,10 @@ package io.flotilla.broker.features.connections;
 
 import io.flotilla.broker.api.quota.DescribeClientQuotasHandler;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.listeners.ListenerConfig;
+import io.flotilla.broker.config.properties.ConnectionLimitProperties;
 import io.flotilla.broker.config.properties.QuotaProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.quota.Quotas;
@@ -24,7 +27,7 @@ public final class QuotaComponent implements Component {
 
     public QuotaComponent(BrokerParts parts) {
         this.parts = parts;
-        parts.quotas().setMaxConnectionRate(parts.config().get(QuotaProperties.MAX_CONNECTION_RATE));
+        limitConnectionRates(parts.layers(parts.metadata().image()));
     }
 
     @Override
@@ -56,6 +59,15 @@ public final class QuotaComponent implements Component {
     @Override
     public void metadataChanged(MetadataImage image) {
         parts.quotas().update(image.quotas());
-        parts.quotas().setMaxConnectionRate(parts.layers(image).value(QuotaProperties.MAX_CONNECTION_RATE));
+        limitConnectionRates(parts.layers(image));
+    }
+
+    private void limitConnectionRates(ConfigLayers layers) {
+        parts.quotas().setMaxConnectionRate(layers.value(QuotaProperties.MAX_CONNECTION_RATE));
+        for (ListenerConfig listener : parts.config().listeners().all()) {
+            parts.quotas()
+                    .setMaxConnectionRate(
+                            listener.name(), layers.value(ConnectionLimitProperties.maxCreationRate(listener.name())));
+        }
     }
 }

@@ -5,6 +5,8 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.CleanerProperties;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
@@ -17,6 +19,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PartitionReaders;
 import io.flotilla.broker.request.Handler;
@@ -41,6 +44,7 @@ public final class MaintenanceComponent implements Component {
     private final ListReadersHandler listReaders;
     private final PeriodicTask retention;
     private final Scrubber scrubber;
+    private final BrokerParts parts;
     private final Cleaner cleaner;
 
     public MaintenanceComponent(BrokerParts parts, CommitReader commits, ExpiredRecords expired) {
@@ -67,6 +71,7 @@ public final class MaintenanceComponent implements Component {
                                 ? MAX_SCRUB_PASS_SECONDS
                                 : Long.MAX_VALUE),
                 metrics);
+        this.parts = parts;
         this.cleaner = new Cleaner(
                 loop,
                 environment.scheduler().blocking(),
@@ -76,13 +81,25 @@ public final class MaintenanceComponent implements Component {
                 new Cleaner.Settings(
                         config.get(CleanerProperties.THREADS),
                         config.get(CleanerProperties.BACKOFF_MS),
-                        config.explicit(CleanerProperties.IO_BYTES_PER_SECOND) == null
-                                ? OptionalDouble.empty()
-                                : OptionalDouble.of(config.get(CleanerProperties.IO_BYTES_PER_SECOND)),
+                        cleanerRate(parts.layers(parts.metadata().image())),
                         config.get(CleanerProperties.DEDUPE_BUFFER_BYTES),
                         parts.memory().pool(Pool.CLEANER),
                         HashSecret.of(environment.random().secretBytes(HashSecret.BYTES))),
                 metrics);
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        cleaner.setRate(cleanerRate(parts.layers(image)));
+    }
+
+    /** A tool that writes back the described default must not switch off the rate that follows the disk. */
+    private static OptionalDouble cleanerRate(ConfigLayers layers) {
+        Property<Double> rate = CleanerProperties.IO_BYTES_PER_SECOND;
+        double bytesPerSecond = layers.value(rate);
+        return bytesPerSecond < rate.defaultValue() || layers.file().containsKey(rate.name())
+                ? OptionalDouble.of(bytesPerSecond)
+                : OptionalDouble.empty();
     }
 
     private static void enforceRetention(BrokerParts parts, PartitionReaders readers) {

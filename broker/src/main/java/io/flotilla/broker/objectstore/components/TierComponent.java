@@ -1,6 +1,7 @@
 package io.flotilla.broker.objectstore.components;
 
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -12,6 +13,8 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.cluster.StoreClaim;
 import io.flotilla.broker.objectstore.cluster.UnmarkedStore;
+import io.flotilla.broker.objectstore.generation.Slots;
+import io.flotilla.broker.objectstore.read.TransferRate;
 import io.flotilla.broker.objectstore.write.DeletedTopics;
 import io.flotilla.broker.objectstore.write.RefusedDeletions;
 import io.flotilla.broker.objectstore.write.StoreCalls;
@@ -80,6 +83,7 @@ public final class TierComponent implements Component {
                             "This broker uploads nothing and cannot serve records from the object store: {}", why));
             return;
         }
+        metadataChanged(image);
         TieredPartitions partitions = new TieredPartitions(
                 parts.metadataLoop(),
                 image.clusterId(),
@@ -98,6 +102,15 @@ public final class TierComponent implements Component {
         deletedTopics.start();
         stops.add(partitions::stop);
         stops.add(deletedTopics::stop);
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        if (services != null) {
+            ConfigLayers layers = parts.layers(image);
+            services.copyRate().set(layers.value(UploadProperties.COPY_RATE));
+            parts.shards().remoteReads().orElseThrow().setRate(layers.value(RemoteStorageProperties.FETCH_RATE));
+        }
     }
 
     private static List<UUID> released(MetadataImage image) {
@@ -121,6 +134,8 @@ public final class TierComponent implements Component {
                 metrics,
                 new StoreLosses(),
                 new RefusedDeletions(),
+                new TransferRate(environment.clock()),
+                new Slots(settings.threads()),
                 new LogThrottle(environment.clock()),
                 environment.clock().millis());
     }

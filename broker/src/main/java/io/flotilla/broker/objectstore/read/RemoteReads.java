@@ -42,6 +42,7 @@ public final class RemoteReads {
     private final ChunkLoader loader;
     private final ReadAhead readAhead;
     private final RemoteTimeSearch search;
+    private final TransferRate rate;
     private final int chunkBytes;
 
     private RemoteReads(ObjectStore store, BrokerConfig config, Environment environment, RemoteReadMetrics metrics) {
@@ -66,6 +67,8 @@ public final class RemoteReads {
                 isConfigured ? () -> Long.MAX_VALUE : environment.memory()::unusedHeapBytes,
                 loop,
                 environment.clock());
+        this.rate = new TransferRate(environment.clock());
+        rate.set(config.get(RemoteStorageProperties.FETCH_RATE));
         this.health = new StoreHealth(environment.clock());
         this.downloads = new Downloads(
                 scheduler.pool("remote-read", Connections.threadsFor(threads)),
@@ -89,6 +92,11 @@ public final class RemoteReads {
         return store == null ? null : new RemoteReads(store, config, environment, registered);
     }
 
+    /** Changes {@code remote.log.manager.fetch.max.bytes.per.second}. One thread at a time. */
+    public void setRate(long bytesPerSecond) {
+        rate.set(bytesPerSecond);
+    }
+
     public StoreHealth health() {
         return health;
     }
@@ -101,6 +109,9 @@ public final class RemoteReads {
      * @return {@code Tiered}, {@code Downloading} or {@code StoreUnavailable}
      */
     public ReadResult read(RemoteRange range, long limitOffset, int maxBytes, boolean atLeastOne) {
+        if (rate.isExceeded()) {
+            return new ReadResult.Downloading(rate.pause(loop));
+        }
         RemoteSelection selection = new RemoteSelection(range.fromOffset(), limitOffset, maxBytes, atLeastOne);
         ObjectIndex previous = null;
         while (!selection.isFull() && selection.nextOffset() < range.toOffset()) {
@@ -135,6 +146,7 @@ public final class RemoteReads {
                         : new ReadResult.Downloading(download);
             }
         }
+        rate.record(selection.bytes());
         metrics.servedBytes().add(selection.bytes());
         return selection.toResult(allocator);
     }

@@ -1,5 +1,7 @@
 package io.flotilla.broker.objectstore.write;
 
+import io.flotilla.broker.config.properties.UploadProperties;
+
 /**
  * A problem of the backup that needs an operator's attention.
  *
@@ -33,8 +35,15 @@ public record BackupAlert(Kind kind, String partition, String message, long supe
     }
 
     public static BackupAlert behind(String partition, long lagMs) {
+        return behind(partition, lagMs, false);
+    }
+
+    static BackupAlert behind(String partition, long lagMs, boolean waitsForCopyRate) {
+        String cause = waitsForCopyRate ? "; raise " + UploadProperties.COPY_RATE : "";
         return new BackupAlert(
-                Kind.BACKUP_BEHIND, partition, "a change has waited " + lagMs / 60_000 + " minutes for its backup");
+                Kind.BACKUP_BEHIND,
+                partition,
+                "a change has waited " + lagMs / 60_000 + " minutes for its backup" + cause);
     }
 
     /** Whether objects are missing now. */

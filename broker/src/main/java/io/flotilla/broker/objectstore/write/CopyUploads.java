@@ -86,6 +86,12 @@ final class CopyUploads implements Job {
                         && (isUrgent || cut.urges(saved.endOffset()) || services.elapsedMs() >= nextRoundMs));
     }
 
+    @Override
+    public boolean copiesRecords() {
+        Generation draft = copy.draft;
+        return !isUrgent && copy.isLoaded() && copy.isInStore() && (draft == null || draft.endOffset() < targetOffset);
+    }
+
     /** Whether the next upload replaces the saved generation instead of extending it. */
     private boolean isWornOut() {
         Generation saved = copy.saved().generation();
@@ -207,6 +213,7 @@ final class CopyUploads implements Job {
     private void uploaded(Generation longer) {
         copy.draft = longer;
         long bytes = longer.objects().get(longer.objects().size() - 1).size();
+        services.copyRate().record(bytes);
         services.metrics().uploadedBytes.add(bytes);
         services.metrics().uploadedObjects.increment();
         // New records are in the page cache, and a backup that yielded to their producers would never catch up.

@@ -12,4 +12,9 @@ interface Job {
 
     /** Does a bounded piece of the work, and completes on the replica's loop. */
     CompletableFuture<?> run();
+
+    /** Whether the next run must wait for the broker's copy rate. */
+    default boolean copiesRecords() {
+        return false;
+    }
 }

@@ -7,6 +7,8 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.objectstore.backup.FolderWriter;
 import io.flotilla.broker.objectstore.backup.ListWriter;
 import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.generation.Slots;
+import io.flotilla.broker.objectstore.read.TransferRate;
 import io.flotilla.broker.objectstore.undo.Loans;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.wire.format.FormatGate;
@@ -14,6 +16,7 @@ import io.flotilla.wire.format.FormatGate;
 /**
  * What all work of tiered storage on one broker shares.
  *
+ * @param copyTurns the partitions that may upload next, while {@code copyRate} has a limit
  * @param startedMs when the broker started, in milliseconds since the epoch
  */
 public record TierServices(
@@ -25,6 +28,8 @@ public record TierServices(
         TierMetrics metrics,
         StoreLosses losses,
         RefusedDeletions refusals,
+        TransferRate copyRate,
+        Slots copyTurns,
         LogThrottle logThrottle,
         long startedMs) {
     /** Whether the cluster's format version has opened a gate. Any thread. */

@@ -63,6 +63,7 @@ final class TieredPartition {
 
     private final Leadership leader;
     private final TierServices services;
+    private final CopyPermit permit;
     private final UndoWindow undo;
     private final Uploads uploads;
     private final ManifestBackup manifestBackup;
@@ -107,6 +108,8 @@ final class TieredPartition {
             long outageMs) {
         this.leader = leader;
         this.services = services;
+        this.permit = new CopyPermit(
+                services.copyRate(), services.copyTurns(), leader.replica().loop(), this::poll);
         this.undo = new UndoWindow(leader, services, this::sweepCopies, this::gate);
         this.uploads = new Uploads(leader, cut, services);
         this.manifestBackup = new ManifestBackup(leader, undo, stable, cut, services);
@@ -197,6 +200,7 @@ final class TieredPartition {
     /** Starts the next job that is due, unless one is running. */
     void poll() {
         if (!leader.isCurrent()) {
+            permit.release();
             return;
         }
         stable.sample(leader.log());
@@ -218,8 +222,9 @@ final class TieredPartition {
                     .filter(turn -> turn.job instanceof Takeover || !takeover.isDue())
                     .filter(turn -> !dormant || !copy.saved().exists())
                     .filter(turn -> now >= turn.notBeforeMs && turn.job.isDue())
+                    .filter(turn -> !turn.job.copiesRecords() || permit.request())
                     .findFirst()
-                    .ifPresent(this::run);
+                    .ifPresentOrElse(this::run, permit::release);
         }
     }
 
@@ -299,7 +304,8 @@ final class TieredPartition {
         return failure(services.settings().maxBackoffMs())
                 .map(failure -> new BackupAlert(Kind.BACKUP_FAILING, name, failure))
                 .or(() -> lagMs > services.settings().maxLagMs()
-                        ? Optional.of(BackupAlert.behind(name, lagMs))
+                        ? Optional.of(BackupAlert.behind(
+                                name, lagMs, services.copyRate().isExceeded()))
                         : Optional.empty());
     }
 
@@ -384,9 +390,15 @@ final class TieredPartition {
         busy = true;
         turns.remove(turn);
         turns.add(turn);
+        boolean usesPermit = turn.job.copiesRecords();
         CompletableFuture.completedFuture(turn.job)
                 .thenCompose(Job::run)
-                .whenComplete((result, failure) -> leader.replica().loop().execute(() -> finished(turn, failure)));
+                .whenComplete((result, failure) -> leader.replica().loop().execute(() -> {
+                    if (usesPermit) {
+                        permit.release();
+                    }
+                    finished(turn, failure);
+                }));
     }
 
     private void finished(Turn turn, @Nullable Throwable failure) {

@@ -98,6 +98,11 @@ final class Uploads implements Job {
                         || log().uploadableBytes() >= settings.objectBytes());
     }
 
+    @Override
+    public boolean copiesRecords() {
+        return true;
+    }
+
     /** A busy disk slows down only the reduction of a backlog. If uploads fell behind the producers, the disk would fill. */
     private boolean yieldsToProducers() {
         return services.elapsedMs() < pausedUntilMs && log().uploadableBytes() < lastBacklog;
@@ -157,6 +162,7 @@ final class Uploads implements Job {
                     prepared.object().baseOffset() < eraseBelow ? new ErasedCopy(prepared, eraseBelow) : null;
             RemoteObject object = erased == null ? prepared.object() : erased.toObject();
             store.put(object.key(), erased == null ? prepared : erased);
+            services.copyRate().record(object.size());
             services.metrics().uploadedBytes.add(object.size());
             services.metrics().uploadedObjects.increment();
             return Optional.of(new Stored(object, prepared.epochs()));

@@ -23,6 +23,16 @@ class TopicPropertiesTest {
     private static final SortedMap<String, String> NONE = new TreeMap<>();
 
     @Test
+    void kafka3sTimestampLimitLowersBothOfTheNewerOnes() {
+        Map<String, String> topic =
+                Map.of("message.timestamp.difference.max.ms", "1000", "message.timestamp.after.max.ms", "10");
+        TopicConfig config = TopicConfig.of(topic, new ConfigLayers(NONE, NONE, NONE));
+
+        assertThat(config.timestampBeforeMaxMs()).isEqualTo(1000);
+        assertThat(config.timestampAfterMaxMs()).isEqualTo(10);
+    }
+
+    @Test
     void everyConstantIsInTheTable() throws IllegalAccessException {
         List<Object> constants = new ArrayList<>();
         for (Field field : TopicProperties.class.getDeclaredFields()) {

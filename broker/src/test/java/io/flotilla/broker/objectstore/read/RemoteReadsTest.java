@@ -99,6 +99,24 @@ class RemoteReadsTest {
     }
 
     @Test
+    void readersWaitForTheFetchRateUntilItIsLifted() throws IOException {
+        addObjects(20);
+        reads.setRate(2_200);
+        long offset = 0;
+        for (int ms = 0; ms < 10_000; ms += 50) {
+            offset = advance(offset);
+            loop.advance(50);
+        }
+        assertThat(offset).as("batches of 1.1 kB in ten seconds and a burst").isBetween(20L, 24L);
+
+        reads.setRate(Long.MAX_VALUE);
+        for (int reads = 0; reads < 200 && offset < endOffset; reads++, loop.run()) {
+            offset = advance(offset);
+        }
+        assertThat(offset).isEqualTo(endOffset);
+    }
+
+    @Test
     void aSequentialReaderSoonStopsWaitingAndNothingIsDownloadedTwice() throws IOException {
         addObjects(20);
         int waits = 0;
