@@ -63,11 +63,11 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void alterConfigsAcceptsWhatKafkaCanChangeExceptListenersAndTheirSecurity() {
+    void alterConfigsAcceptsWhatKafkaCanChangeExceptProvidersListenersAndTheirSecurity() {
         assertThat(DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS)
                 .filteredOn(name -> !name.matches("(ssl|sasl)\\..*"))
                 .filteredOn(name -> !BrokerSettings.isAlterable(BrokerSettings.find(name)))
-                .containsExactlyInAnyOrder("listeners", "listener.security.protocol.map");
+                .containsExactlyInAnyOrder("config.providers", "listeners", "listener.security.protocol.map");
     }
 
     @Test
