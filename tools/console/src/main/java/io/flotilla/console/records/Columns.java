@@ -1,13 +1,11 @@
 package io.flotilla.console.records;
 
 import io.flotilla.client.records.Candidate;
-import io.flotilla.client.records.Excerpt;
-import io.flotilla.client.records.Found;
 import io.flotilla.client.records.Projection;
+import io.flotilla.console.search.HeaderField;
 import io.flotilla.console.search.JsonField;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Visit;
-import io.flotilla.wire.record.RecordHeader;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +17,6 @@ import java.util.stream.Stream;
  * header as {@code header:NAME}. It also notes which fields the listed records have, to offer them. For one thread and one page.
  */
 public final class Columns implements Projection {
-    private static final String HEADER = "header:";
     private static final int MAX_COLUMNS = 12;
 
     /** A sample decodes its record a second time. */
@@ -56,19 +53,9 @@ public final class Columns implements Projection {
     }
 
     private static Function<Candidate, List<String>> reader(String name) {
-        if (!name.startsWith(HEADER)) {
-            return new JsonField(name)::valuesIn;
-        }
-        String key = name.substring(HEADER.length());
-        return record -> record.headers().stream()
-                .filter(header -> header.key().equals(key))
-                .map(Columns::text)
-                .toList();
-    }
-
-    private static String text(RecordHeader header) {
-        return HeaderText.of(
-                new Found.Header(header.key(), Excerpt.of(header.value(), null, Integer.MAX_VALUE)), Rendering.TEXT);
+        return name.startsWith(HeaderField.PREFIX)
+                ? new HeaderField(name.substring(HeaderField.PREFIX.length()))::valuesIn
+                : new JsonField(name)::valuesIn;
     }
 
     /** Empty if the list shows whole values. */
@@ -95,7 +82,10 @@ public final class Columns implements Projection {
         if (samplesLeft > 0) {
             samplesLeft--;
             note(JsonField.namesIn(record, MAX_OFFERED_FIELDS).stream(), seenFields, MAX_OFFERED_FIELDS);
-            note(record.headers().stream().map(header -> HEADER + header.key()), seenHeaders, MAX_OFFERED_HEADERS);
+            note(
+                    record.headers().stream().map(header -> HeaderField.PREFIX + header.key()),
+                    seenHeaders,
+                    MAX_OFFERED_HEADERS);
         }
         return whole(record).stream().map(Rendering::shortened).toList();
     }

@@ -1,7 +1,5 @@
 package io.flotilla.console.records;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -12,11 +10,10 @@ import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import io.flotilla.client.records.Excerpt;
 import io.flotilla.client.records.RecordType;
+import io.flotilla.console.search.ByteText;
 import io.flotilla.console.web.Refusal;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -52,11 +49,7 @@ public enum Rendering {
 
     /** Writes a key or a header's value for one line. */
     public String inline(@Nullable Excerpt bytes) {
-        if (bytes == null) {
-            return "null";
-        }
-        return text(bytes).orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes.head()))
-                + (bytes.isWhole() ? "" : "…");
+        return ByteText.inline(bytes, this == HEX);
     }
 
     /** Writes the start of a key or value for a row of the table. */
@@ -103,17 +96,7 @@ public enum Rendering {
     }
 
     private Optional<String> text(Excerpt bytes) {
-        CharBuffer chars = CharBuffer.allocate(bytes.head().length);
-        // An excerpt may end within a character.
-        if (this == HEX
-                || UTF_8.newDecoder()
-                        .decode(ByteBuffer.wrap(bytes.head()), chars, bytes.isWhole())
-                        .isError()) {
-            return Optional.empty();
-        }
-        String text = chars.flip().toString();
-        boolean binary = text.chars().anyMatch(c -> Character.isISOControl(c) && c != '\n' && c != '\r' && c != '\t');
-        return binary ? Optional.empty() : Optional.of(text);
+        return this == HEX ? Optional.empty() : ByteText.text(bytes);
     }
 
     static Optional<String> json(String text, boolean whole) {

@@ -3,12 +3,11 @@ package io.flotilla.console.search;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.flotilla.client.records.Candidate;
-import io.flotilla.client.records.RecordFilter;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 
-/** Applies one {@link Condition} to JSON keys or values, and notes whether any of them had its field. For one thread. */
-final class FieldFilter implements RecordFilter {
+/** Applies a condition to JSON keys or values. */
+final class FieldFilter implements ConditionFilter {
     private final Condition condition;
     private final FieldNames others = new FieldNames();
     private boolean missing = true;
@@ -17,12 +16,13 @@ final class FieldFilter implements RecordFilter {
         this.condition = condition;
     }
 
-    /** Whether no record so far had the field. */
-    boolean isMissing() {
+    @Override
+    public boolean isMissing() {
         return missing;
     }
 
-    Search.MissingField asMissing() {
+    @Override
+    public Search.MissingField asMissing() {
         String nearest = others.nearest(condition.path());
         return new Search.MissingField(name(condition.path()), nearest == null ? null : name(nearest));
     }

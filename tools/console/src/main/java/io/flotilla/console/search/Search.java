@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search for text and for conditions on JSON fields; a record must match both. Bad input, and a regular expression that takes too
+ * A search for text and for conditions on JSON fields and headers; a record must match both. Bad input, and a regular expression that takes too
  * long, is a {@link ClientException}. It remembers which fields it has seen, so use one for each run. For one thread.
  */
 public final class Search implements RecordFilter {
@@ -15,7 +15,7 @@ public final class Search implements RecordFilter {
 
     private final RecordFilter key;
     private final RecordFilter text;
-    private final List<FieldFilter> fields;
+    private final List<ConditionFilter> fields;
     private long examined;
 
     /**
@@ -47,7 +47,7 @@ public final class Search implements RecordFilter {
         }
         this.text = text.isEmpty() ? ALL : new TextFilter(text, match);
         this.fields =
-                Condition.parseAll(conditions).stream().map(FieldFilter::new).toList();
+                Condition.parseAll(conditions).stream().map(ConditionFilter::of).toList();
     }
 
     /** Whether it asks for nothing. */
@@ -62,7 +62,7 @@ public final class Search implements RecordFilter {
         }
         examined++;
         boolean matches = true;
-        for (FieldFilter field : fields) {
+        for (ConditionFilter field : fields) {
             // A field must not count as missing only because an earlier condition failed.
             if (matches || field.isMissing()) {
                 matches &= field.matches(record);
@@ -79,8 +79,8 @@ public final class Search implements RecordFilter {
     /** Before the first record, these are all fields. */
     public List<MissingField> missingFields() {
         return fields.stream()
-                .filter(FieldFilter::isMissing)
-                .map(FieldFilter::asMissing)
+                .filter(ConditionFilter::isMissing)
+                .map(ConditionFilter::asMissing)
                 .distinct()
                 .toList();
     }

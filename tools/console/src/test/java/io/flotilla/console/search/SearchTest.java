@@ -58,6 +58,52 @@ class SearchTest {
         assertThat(new Search(search, match, "").matches(ORDER)).isEqualTo(matches);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            zip = 01234      | false
+            zip != 01234     | true
+            zip = 1234       | true
+            code = 01234     | true
+            code = 1234      | false
+            code = 001234    | false
+            code > 999       | true
+            share = 0.50     | true
+            """)
+    void digitsWithALeadingZeroEqualOnlyTheSameText(String condition, boolean matches) {
+        Candidate record = record(null, "{\"zip\": \"1234\", \"code\": \"01234\", \"share\": 0.5}");
+        assertThat(new Search("", "", condition).matches(record)).isEqualTo(matches);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            header:trace.id = a                       | true
+            header:trace.id = b and id = 1            | true
+            header:trace.id = c                       | false
+            header:trace.id                           | true
+            header:id                                 | false
+            header:id != 1                            | false
+            header:"sent by" ~ SHOP                   | true
+            header:kafka_dlt-original-partition > 6   | true
+            header:kafka_dlt-original-partition = 8   | false
+            """)
+    void headers(String condition, boolean matches) {
+        Candidate record = record(
+                null,
+                "{\"id\": 1}",
+                RecordHeader.of("trace.id", "a"),
+                RecordHeader.of("trace.id", "b"),
+                RecordHeader.of("sent by", "the shop"),
+                RecordHeader.of("kafka_dlt-original-partition", "\0\0\0\7"));
+        assertThat(new Search("", "", condition).matches(record)).isEqualTo(matches);
+    }
+
+    @Test
+    void aHeaderThatNoRecordHasIsNamed() {
+        Search search = new Search("", "", "header:trace and header:tracer = 1");
+        search.matches(ORDER);
+        assertThat(search.missingFields()).containsExactly(new MissingField("header:tracer", "header:trace"));
+    }
+
     @Test
     void whatIsNotJsonHasNoFields() {
         assertThat(new Search("", "", "a.b = 1").matches(record(null, "{\"a\":[1,")))
