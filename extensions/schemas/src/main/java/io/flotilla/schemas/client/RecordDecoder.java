@@ -69,6 +69,11 @@ public final class RecordDecoder {
         this.limits = limits;
     }
 
+    /** Decodes only with cached schemas for some seconds, as after a lookup that got no answer. Other records get this problem. */
+    public void assumeOutage(String problem) {
+        outage.put(true, problem);
+    }
+
     /** Whether {@link #decode} would return a result. It asks no registry. */
     public static boolean namesSchema(ByteBuffer data, @Nullable ByteBuffer header) {
         return framed(data, header) != null;

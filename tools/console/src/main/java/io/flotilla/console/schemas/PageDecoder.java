@@ -20,7 +20,7 @@ public final class PageDecoder implements Decoder {
     private final Supplier<Decoder> loader;
     private final Function<Decoder, UnencodedMarker> marker;
     private final ChosenSubjects subjects;
-    private final long startNanos = System.nanoTime();
+    private long startNanos = System.nanoTime();
     private @Nullable Decoder decoder;
     private @Nullable String firstProblem;
 
@@ -68,7 +68,10 @@ public final class PageDecoder implements Decoder {
 
     /** Adds marks for the page's topic to the decoder that the user chose. It may wait for the registry. */
     public UnencodedMarker marking(Decoder chosen) {
-        return marker.apply(chosen);
+        UnencodedMarker marking = marker.apply(chosen);
+        // The wait for the registry is no time spent on decoding.
+        startNanos = System.nanoTime();
+        return marking;
     }
 
     /** Why some record stayed undecoded; null if none did. */

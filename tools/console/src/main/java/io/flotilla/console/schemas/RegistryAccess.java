@@ -20,6 +20,7 @@ import io.flotilla.schemas.client.RegistryUrls;
 import io.flotilla.schemas.client.Subjects;
 import io.flotilla.schemas.model.SchemaLimits;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,7 +43,7 @@ public final class RegistryAccess {
     static final Duration CACHE_LIFETIME = Duration.ofMinutes(1);
 
     /** Not every step of a search or a live tail should wait for a registry that is down. */
-    private static final Duration FAILURE_PAUSE = Duration.ofMinutes(1);
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(30);
 
     /** Decoding shares the broker's heap. */
     static final SchemaLimits LIMITS = new SchemaLimits(
@@ -64,7 +65,7 @@ public final class RegistryAccess {
 
     /** Why the lookup of a topic's subjects failed; null if it did not. */
     private static final class Failure {
-        volatile @Nullable String problem;
+        volatile @Nullable Refusal refusal;
     }
 
     private RegistryAccess(
@@ -123,14 +124,7 @@ public final class RegistryAccess {
     public PageDecoder decoder(Visit visit) {
         return new PageDecoder(
                 isOn(),
-                () -> new RegistryDecoder(
-                        visit.memory()
-                                .cached(
-                                        "schemas",
-                                        RecordDecoder.class,
-                                        CACHE_LIFETIME,
-                                        () -> new RecordDecoder(client(visit), LIMITS)),
-                        Subjects.DEFAULT_CONTEXT),
+                () -> new RegistryDecoder(schemas(visit), Subjects.DEFAULT_CONTEXT),
                 chosen -> marker(visit, chosen),
                 new ChosenSubjects(visit, this));
     }
@@ -138,12 +132,25 @@ public final class RegistryAccess {
     private UnencodedMarker marker(Visit visit, Decoder chosen) {
         String topic = visit.text("topic");
         Failure last = visit.memory().cached("subjects of " + topic, Failure.class, FAILURE_PAUSE, Failure::new);
-        if (last.problem != null) {
-            return new UnencodedMarker(chosen, null, null, last.problem);
+        Refusal refusal = last.refusal;
+        if (refusal == null) {
+            try {
+                return UnencodedMarker.of(chosen, subjects(visit, topic));
+            } catch (Refusal e) {
+                refusal = e;
+                last.refusal = e;
+            }
         }
-        UnencodedMarker marker = UnencodedMarker.of(chosen, subjects(visit, topic));
-        last.problem = marker.problem();
-        return marker;
+        if (refusal.status() == HttpURLConnection.HTTP_UNAVAILABLE) {
+            // Waiting again for the first record's schema would use up the page's time to read.
+            schemas(visit).assumeOutage("the schema registry is unavailable");
+        }
+        return new UnencodedMarker(chosen, null, null, refusal.text());
+    }
+
+    private RecordDecoder schemas(Visit visit) {
+        return visit.memory()
+                .cached("schemas", RecordDecoder.class, CACHE_LIFETIME, () -> new RecordDecoder(client(visit), LIMITS));
     }
 
     /** The caller must show the result only to a user who may describe the topic. As for decoding, that suffices for an outside registry. */

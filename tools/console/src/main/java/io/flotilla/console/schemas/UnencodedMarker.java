@@ -21,17 +21,13 @@ public record UnencodedMarker(
         @Nullable String values,
         @Nullable String problem) implements Decoder {
 
-    /** Asks the registry now, so that the wait does not count as time to read. */
+    /** Asks the registry now, so that the wait does not count as time to read. Throws a {@link Refusal} if it gets no answer. */
     static UnencodedMarker of(Decoder decoder, TopicSubjects subjects) {
-        try {
-            return new UnencodedMarker(
-                    decoder,
-                    subjects.exists(true) ? subjects.name(true) : null,
-                    subjects.exists(false) ? subjects.name(false) : null,
-                    null);
-        } catch (Refusal e) {
-            return new UnencodedMarker(decoder, null, null, e.text());
-        }
+        return new UnencodedMarker(
+                decoder,
+                subjects.exists(true) ? subjects.name(true) : null,
+                subjects.exists(false) ? subjects.name(false) : null,
+                null);
     }
 
     /** A mark has a subject, but neither a schema id nor a version. */
