@@ -42,7 +42,7 @@
             @for(DeadLettersPage.Row row : paging.items())
               <tr>
                 <td><a href="${row.link()}">${Formats.time(row.timestamp())}</a></td>
-                <td class="wrap"><a href="${row.originLink()}">${row.origin().partition().toString()} · ${Formats.number(row.origin().offset())}</a></td>
+                <td class="wrap">@template.ui.records(visit = visit, topic = row.origin().partition().topic(), href = row.originLink(), label = row.origin().partition() + " · " + Formats.number(row.origin().offset()))</td>
                 <td class="wrap">${row.cause()}</td>
                 <td class="num wide-only">${row.deliveries()}</td>
                 <td class="wrap wide-only">@if(row.value() == null)<span class="muted">Not copied</span>@else<bdi class="mono">${row.value()}</bdi>@endif</td>

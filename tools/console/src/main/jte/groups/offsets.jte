@@ -54,7 +54,7 @@
               <td class="wrap">@template.ui.partition(visit = visit, partition = partition)</td>
               <td class="num">
                 @if(progress.offset() == null)–@else
-                  <a href="${Links.topic(partition.topic())}/records?from=offset&amp;at=${progress.offset()}&amp;partition=${partition.partition()}" title="The records that the group reads next">${Formats.number(progress.offset())}</a>
+                  @template.ui.records(visit = visit, topic = partition.topic(), href = Links.topic(partition.topic()) + "/records?from=offset&at=" + progress.offset() + "&partition=" + partition.partition(), label = Formats.number(progress.offset()), title = "The records that the group reads next")
                 @endif
               </td>
               <td class="num wide-only">${Formats.number(progress.end())}</td>

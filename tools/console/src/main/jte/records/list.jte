@@ -1,4 +1,3 @@
-@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.records.Listing
 @import io.flotilla.console.records.RecordPages
 @import io.flotilla.console.records.TypeChoices
@@ -18,7 +17,7 @@
     <label>Search <input type="search" name="q" value="${visit.text("q")}" maxlength="200" placeholder="In keys, values and headers"></label>
     <label>Match @template.ui.select(visit = visit, name = "match", options = List.of("exact", "Exact text", "nocase", "Ignore case", "regex", "Regular expression"))</label>
     <label class="field">Find a key <input name="key" value="${visit.text("key")}" placeholder="The whole key" title="Lists the records of exactly this key. For a number, choose its type under Keys." autocomplete="off" autocapitalize="off" spellcheck="false"></label>
-    <label class="field">JSON field <input name="field" value="${visit.text("field")}" maxlength="200" placeholder="customer.id = 42 and total > 9.5" title="Compare with = != &lt; &lt;= &gt; &gt;= or ~ (contains). Start a field of the key with key:" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
+    <label class="field">Field or header <input name="field" value="${visit.text("field")}" maxlength="200" placeholder="customer.id = 42 and total > 9.5" title="Compare with = != &lt; &lt;= &gt; &gt;= or ~ (contains). Start a field of the key with key: and a header with header:" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
     <span class="break"></span>
     @if(tail)
       <input type="hidden" name="tail" value="1">
@@ -40,11 +39,7 @@
     @endif
   </form>
   @if(listing.failed())
-    <div class="stack">
-      <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = listing.problem())</p>
-      <%-- A user may have the right to write but not to read. --%>
-      @if(!visit.readOnly() && listing.refusal().status() == 403 && visit.may().onListedTopic(Operation.WRITE, topic))<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
-    </div>
+    <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = listing.problem())</p>
   @else
     @template.records.results(visit = visit, listing = listing.get(), tail = tail)
   @endif

@@ -7,7 +7,7 @@
 @template.topics.frame(visit = visit, topic = topic, head = @`<link rel="stylesheet" href="/assets/records.css"><script type="module" src="/assets/produce.js"></script>`, content = @`
   <section class="card narrow">
     <header><h2>Produce a record</h2></header>
-    @template.ui.form(visit = visit, action = Links.topic(topic) + "/records", submit = "Produce", content = @`
+    @template.ui.form(visit = visit, action = TypeChoices.carriedTo(Links.topic(topic) + "/records", visit), submit = "Produce", content = @`
       @if(model.encodings().problem() != null)<p class="notice warn">${model.encodings().problem()}</p>@endif
       <div class="editable">
         <label>Key <input name="key" placeholder="None" autocomplete="off" autocapitalize="off"></label>

@@ -3,8 +3,8 @@
 @import io.flotilla.client.records.Outcome
 @import io.flotilla.client.records.RecordBrowser
 @import io.flotilla.console.records.HeaderText
-@import io.flotilla.console.records.Listing
 @import io.flotilla.console.records.Rendering
+@import io.flotilla.console.records.TypeChoices
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Found found
@@ -13,9 +13,8 @@
 @param boolean single = false
 !{String topic = visit.text("topic"); String link = Links.topic(topic) + "/records/" + found.partition() + "/" + found.offset();}
 !{String command = "flotilla consume " + topic + " --partition " + found.partition() + " --offset " + found.offset() + " -n " + (found.nextOffset() - found.offset());}
-!{String types = Listing.numberTypes(visit); String query = types.replaceFirst("&", "?");}
 <div class="record-meta">
-  @if(!single)<a href="${link + query}">Partition ${found.partition()} · offset ${Formats.number(found.offset())}</a>@endif
+  @if(!single)<a href="${TypeChoices.carriedTo(link, visit)}">Partition ${found.partition()} · offset ${Formats.number(found.offset())}</a>@endif
   <span class="muted">@template.records.time(millis = found.timestamp(), style = "both")</span>
   @if(found instanceof Found.Preview sized && sized.value() != null)<span class="muted push">${Amounts.bytes(sized.value().storedBytes())}</span>@endif
 </div>
@@ -51,17 +50,17 @@
         @template.records.schema(bytes = record.value())
         @if(!record.value().isWhole())
           <p class="muted">The first ${Amounts.bytes(record.value().head().length)}.
-            @if(single)<code>${command}${record.value().isDecoded() && !record.value().schema().id().isEmpty() ? " --decode" : ""}</code> prints all of it.@else<a href="${link + query}">Show more</a>@endif
+            @if(single)<code>${command}${record.value().isDecoded() && !record.value().schema().id().isEmpty() ? " --decode" : ""}</code> prints all of it.@else<a href="${TypeChoices.carriedTo(link, visit)}">Show more</a>@endif
           </p>
         @endif
       @endif
     </dd>
   </dl>
   <div class="row actions">
-    @if(record.key() != null)<button type="button" data-copy="${link}/copy?part=key${types}">Copy key</button>@endif
-    @if(record.value() != null)<button type="button" data-copy="${link}/copy?part=value${types}">Copy value</button>@endif
-    <button type="button" data-copy="${link}/copy?part=record${types}" title="One line for flotilla produce --json">Copy record</button>
-    @if(republish)<a class="button" href="${link}/republish${query}">Republish</a>@endif
+    @if(record.key() != null)<button type="button" data-copy="${TypeChoices.carriedTo(link + "/copy?part=key", visit)}">Copy key</button>@endif
+    @if(record.value() != null)<button type="button" data-copy="${TypeChoices.carriedTo(link + "/copy?part=value", visit)}">Copy value</button>@endif
+    <button type="button" data-copy="${TypeChoices.carriedTo(link + "/copy?part=record", visit)}" title="One line for flotilla produce --json">Copy record</button>
+    @if(republish)<a class="button" href="${TypeChoices.carriedTo(link + "/republish", visit)}">Republish</a>@endif
     <span class="muted" role="status"></span>
   </div>
 @elseif(found instanceof Found.Oversized batch)

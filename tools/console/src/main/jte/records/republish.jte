@@ -1,6 +1,7 @@
 @import io.flotilla.client.records.Outcome
 @import io.flotilla.console.records.Editable
 @import io.flotilla.console.records.RepublishForm
+@import io.flotilla.console.records.TypeChoices
 @import io.flotilla.console.web.*
 @import java.util.List
 @import java.util.stream.Stream
@@ -16,7 +17,7 @@
       <p class="notice warn">@template.records.outcome(outcome = model.outcome(), explained = true) Every consumer will see the copy.</p>
     @endif
     @if(model.encodings().problem() != null)<p class="notice warn">${model.encodings().problem()}</p>@endif
-    @template.ui.form(visit = visit, action = visit.path(), submit = "Republish", content = @`
+    @template.ui.form(visit = visit, action = TypeChoices.carriedTo(visit.path(), visit), submit = "Republish", content = @`
       <div class="fields">
         <label>To topic <input name="to" value="${topic}" required autocomplete="off" autocapitalize="off"></label>
         <label>Partition <input name="toPartition" type="number" min="0"><small>Empty: the same one in this topic, and by the key in another.</small></label>

@@ -1,5 +1,4 @@
 @import io.flotilla.console.records.RecordPages.Single
-@import io.flotilla.console.records.Listing
 @import io.flotilla.console.records.TypeChoices
 @import io.flotilla.console.records.RepublishForm
 @import io.flotilla.console.web.*
@@ -17,7 +16,7 @@
         <label class="check">Format @template.ui.select(visit = visit, name = "format", submit = true, options = List.of("json", "JSON", "text", "Text", "hex", "Hex"))</label>
         @for(String name : io.flotilla.console.schemas.ChosenSubjects.PARAMETERS)@if(!visit.text(name).isEmpty())<input type="hidden" name="${name}" value="${visit.text(name)}">@endif@endfor
       </form>
-      <a class="button" href="${Links.topic(topic)}/records?from=offset&amp;at=${found.offset()}&amp;partition=${found.partition()}${Listing.numberTypes(visit)}">Read on from here</a>
+      <a class="button" href="${TypeChoices.carriedTo(Links.topic(topic) + "/records?from=offset&at=" + found.offset() + "&partition=" + found.partition(), visit)}">Read on from here</a>
     </header>
     <div class="body">@template.records.record(visit = visit, found = found, rendering = model.rendering(), republish = RepublishForm.isOffered(visit), single = true)</div>
   </section>

@@ -4,7 +4,7 @@
 @param Visit visit
 @param SchemaPages.Draft model
 !{var verdict = model.verdict(); String references = String.join("\n", model.schema().references().stream().map(Object::toString).toList());}
-@template.layout(visit = visit, title = "Register a schema", section = "Schemas", head = @`<link rel="stylesheet" href="/assets/schemas.css">`, content = @`
+@template.layout(visit = visit, title = "Register a schema", section = "Schemas", head = @`<link rel="stylesheet" href="/assets/schemas.css"><script type="module" src="/assets/schemas.js"></script>`, content = @`
   <p class="crumbs"><a href="/schemas">Schemas</a></p>
   <div class="heading"><h1>Register a schema</h1></div>
   <div class="columns">
@@ -23,10 +23,11 @@
       `)
     </section>
     <section class="card" id="verdict">
-      @if(verdict == null)
-        @template.ui.empty(title = "Not checked yet", content = @`The check changes nothing. If it passes, you can register the schema.`)
-      @else
-        <div class="body stack">
+      <div id="unchecked" hidden="${verdict != null}">
+        @template.ui.empty(title = verdict == null ? "Not checked yet" : "Edited since the check", content = @`The check changes nothing. If it passes, you can register the schema.`)
+      </div>
+      @if(verdict != null)
+        <div class="body stack" id="checked">
           <p class="notice ${verdict.compatible() ? "ok" : "bad"}" role="status">
             <strong>${verdict.compatible() ? "Compatible" : "Not compatible"}</strong> with ${model.subject()} (${model.compatibility()}). Nothing is registered yet.
           </p>

@@ -11,7 +11,8 @@
   <div class="heading"><h1>${topic}</h1></div>
   <nav class="tabs" aria-label="This topic">
     @template.ui.tab(visit = visit, href = Links.topic(topic), label = "Partitions")
-    @if(visit.may().onTopic(Operation.READ, topic) || visit.may().onTopic(Operation.WRITE, topic))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/records", label = "Records", nested = true)@endif
+    @if(visit.may().onTopic(Operation.READ, topic))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/records", label = "Records", nested = true)
+    @elseif(!visit.readOnly() && visit.may().onTopic(Operation.WRITE, topic))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/records/new", label = "Produce")@endif
     @if(visit.may().onTopic(Operation.DESCRIBE_CONFIGS, topic))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/settings", label = "Settings")@endif
     @if(!visit.readOnly() && (visit.may().onTopic(Operation.ALTER, topic) || visit.may().onTopic(Operation.DELETE, topic)))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/manage", label = "Manage")@endif
   </nav>

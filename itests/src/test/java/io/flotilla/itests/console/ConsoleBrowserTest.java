@@ -249,7 +249,7 @@ class ConsoleBrowserTest {
             browser.open(console + "/groups");
             assertThat(browser.text()).contains("forecast").doesNotContain("payroll");
             browser.open(console + "/topics/salaries/records");
-            assertThat(browser.text()).contains("TOPIC_AUTHORIZATION_FAILED").doesNotContain("salaries-0");
+            assertThat(browser.text()).contains("lacks READ").doesNotContain("salaries-0");
             browser.open(console + "/users");
             assertThat(browser.text()).contains("You may not see the users").doesNotContain("Create user");
             browser.open(console + "/topics/weather/records");

@@ -15,10 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -110,39 +113,84 @@ class RecordListBrowserTest {
         Path file = DIR.resolve("events.csv");
         new WebDriverWait(chrome, Duration.ofSeconds(60))
                 .until(page -> file.toFile().length() > 0);
+        assertThat(Files.readString(file)).startsWith("\uFEFFtopic,");
         assertThat(Files.readAllLines(file).get(4))
                 .endsWith("\"Customer 3\",\"<b id=injected>bold</b>\",\"trace-3\",\"30.50\"");
 
         browser.find("#columns summary").click();
         browser.click("Show whole values");
         browser.awaitText("specversion\":");
+
+        browser.type("field", "header:'\">" + MARKUP + "' = trace-3");
+        browser.submit("Show");
+        assertThat(texts("#records .key")).singleElement().asString().endsWith("order-3");
     }
 
     @Test
-    void findsAKeyAlsoWhereNoUsualPartitionerPutsIt() throws Exception {
-        createTopic("orders", 12);
-        int home;
+    void findsAKeyInEveryPartition() throws Exception {
+        createTopic("orders", 205);
         try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
-            producer.send(new ProducerRecord<>("orders", MARKUP, "placed")).get();
-            home = producer.send(new ProducerRecord<>("orders", MARKUP, "shipped"))
-                    .get()
-                    .partition();
-            producer.send(new ProducerRecord<>("orders", 0, "stray", "by another partitioner"))
+            producer.send(new ProducerRecord<>("orders", 203, MARKUP, "by another partitioner"))
                     .get();
+            producer.send(new ProducerRecord<>("orders", MARKUP, "placed")).get();
+            producer.send(new ProducerRecord<>("orders", MARKUP, "shipped")).get();
         }
+
         browser.open(console + "/topics/orders/records");
         browser.type("key", MARKUP);
         browser.submit("Show");
-        assertThat(texts("#records .value bdi")).containsExactly("shipped", "placed");
-        assertThat(browser.find("#key-scope").getText())
-                .contains("covers only", "Java's partitioner puts this key in partition " + home + ",");
+        browser.awaitText("The search is complete.");
+        assertThat(texts("#records .value bdi")).containsExactly("shipped", "placed", "by another partitioner");
         assertThat(chrome.findElements(By.id("injected"))).isEmpty();
+        browser.find("[data-download=csv]").click();
+        browser.awaitText("Saved 3 records as orders.csv.");
         screenshots("key");
+    }
 
-        browser.type("key", "stray");
-        browser.submit("Show");
-        browser.awaitText("covers all 12 partitions");
-        browser.awaitText("by another partitioner");
+    @Test
+    void twelveColumnsKeepTheirWidthAndScroll() throws Exception {
+        createTopic("wide", 1);
+        List<String> names = IntStream.range(0, 12).mapToObj(i -> "field" + i).toList();
+        String value = names.stream()
+                .map(name -> "\"" + name + "\":\"value of " + name + "\"")
+                .collect(Collectors.joining(",", "{", "}"));
+        clients.produce(new TopicPartition("wide", 0), value, value, value);
+
+        browser.open(console + "/topics/wide/records?column=" + String.join("&column=", names));
+        browser.find("#r0-1 .place").click();
+        chrome.executeScript("document.querySelector('.sheet').scrollLeft = 10000");
+
+        assertThat(
+                        chrome.executeScript(
+                                "return [...document.querySelectorAll('.cells > span')].filter(cell => cell.scrollWidth > cell.clientWidth).length"))
+                .isEqualTo(0L);
+        assertThat(left("#r0-2 .cells > :last-child"))
+                .isEqualTo(left(".titles .cells > :last-child"))
+                .isLessThan(left(".sheet") + browser.find(".sheet").getSize().getWidth());
+        assertThat(left("#r0-1 .expanded")).isEqualTo(left(".sheet"));
+        screenshots("twelve");
+    }
+
+    @Test
+    void theTailLeavesAnOpenedRecordInPlace() throws Exception {
+        createTopic("ticks", 1);
+        TopicPartition partition = new TopicPartition("ticks", 0);
+        clients.produce(partition, "first");
+        browser.open(console + "/topics/ticks/records?tail=1");
+        browser.find("#r0-0 summary").click();
+        int top = browser.find("#r0-0").getLocation().getY();
+
+        clients.produce(partition, Clients.numbered("tick-", 40));
+        browser.awaitText("40 new");
+        assertThat(browser.find("#r0-0").getLocation().getY()).isEqualTo(top);
+        screenshots("tail");
+
+        browser.find("#r0-0 summary").click();
+        browser.awaitText("Live tail, newest first");
+        assertThat(texts("#records .value bdi"))
+                .hasSize(41)
+                .startsWith("tick-39")
+                .endsWith("first");
     }
 
     @Test
@@ -182,6 +230,10 @@ class RecordListBrowserTest {
                 .toList();
     }
 
+    private static int left(String selector) {
+        return browser.find(selector).getLocation().getX();
+    }
+
     private static void createTopic(String name, int partitions) throws Exception {
         try (Admin admin = clients.admin()) {
             Clients.get(admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1)))
@@ -207,5 +259,6 @@ class RecordListBrowserTest {
             assertThat((Long) chrome.executeScript("return document.documentElement.scrollWidth"))
                     .isLessThanOrEqualTo(width);
         }
+        chrome.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  */
 public record Site(String host, int port, int metricsPort, List<String> prefix) {
     /** Sites on loopback, at ports that are free. */
-    static List<Site> onLoopback(int count) {
+    public static List<Site> onLoopback(int count) {
         int[] ports = FreePorts.find(2 * count);
         return IntStream.range(0, count)
                 .mapToObj(i -> new Site("127.0.0.1", ports[i], ports[count + i], List.of()))

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -149,6 +150,28 @@ class ConsoleEncodingTest {
                 .isEqualTo("oar");
         assertThat(record("headed", 2).path("headers")).isEmpty();
         refused(republish("headed", 1, "headed", "keep", "headers", "valueAs", "text", "value", "oar"), 400, "not fit");
+    }
+
+    @Test
+    void bytesThatOnlyStartLikeASchemaIdNeedTheChoiceToWriteThemAsTheyAre() throws IOException {
+        topic("framed", "AVRO", ORDER.formatted(""));
+        written(produce("framed", "value", "{'item': 'rope'}"));
+        String framed = HexFormat.of().formatHex(bytes("framed", 0).getBytes(UTF_8));
+        String unknownId = "0008726f7065";
+        run("", "topic create schemaless --partitions 1");
+
+        refused(
+                produce("framed", "values", "hex", "value", unknownId),
+                400,
+                "could not decode the value",
+                "Not encoded");
+        refused(
+                republish("framed", 0, "framed", "valueAs", "hex", "value", framed.substring(0, 12)),
+                400,
+                "could not decode");
+        written(republish("framed", 0, "framed", "valueAs", "hex", "value", framed));
+        written(republish("framed", 0, "framed", "valueAs", "hex", "value", unknownId, "valueEncoding", RAW));
+        written(republish("framed", 0, "schemaless", "valueAs", "hex", "value", unknownId));
     }
 
     @ParameterizedTest

@@ -72,28 +72,49 @@ class ConsoleListTest {
     }
 
     @Test
-    void aKeyIsLookedUpInItsPartitionsFirst() {
+    void aKeyIsLookedUpInEveryPartition() {
         run("", "topic create keyed --partitions 12");
-        byte[] key = "order-7".getBytes(UTF_8);
-        int java = new Partitioner(Partitioning.JAVA, 12, 0).partition(key);
-        int librdkafka = new Partitioner(Partitioning.LIBRDKAFKA, 12, 0).partition(key);
-        assertThat(java).isNotEqualTo(librdkafka);
         for (int partition = 0; partition < 12; partition++) {
             run(
                     "{'key':'order-7','value':'v'}\n{'key':'order-70','value':'order-7'}\n{'value':'v'}",
                     "produce keyed --json --partition " + partition);
         }
-        int low = Math.min(java, librdkafka);
-        int high = Math.max(java, librdkafka);
-
-        assertThat(rows("keyed", "key=order-7")).containsExactly(high + "-0", low + "-0");
-        assertThat(page("keyed", "key=order-7"))
-                .contains("only partitions " + low + " and " + high + " of 12", "Search all 12 partitions");
-        assertThat(csv("keyed", "key=order-7")).hasSize(1 + 2);
-        assertThat(rows("keyed", "key=order-7&scope=all")).hasSize(12);
-        assertThat(page("keyed", "key=order-7&scope=all")).contains("covers all 12 partitions");
-        assertThat(csv("keyed", "key=order-7&scope=all")).hasSize(1 + 12);
+        assertThat(rows("keyed", "key=order-7")).hasSize(12);
+        assertThat(csv("keyed", "key=order-7")).hasSize(1 + 12);
         assertThat(rows("keyed", "key=order-7&partition=1-3")).containsExactly("3-0", "2-0", "1-0");
+    }
+
+    @Test
+    void aSearchOfManyPartitionsStartsWithTheLikelyOnesAndGoesOnWithAll() {
+        run("", "topic create many --partitions 205");
+        Partitioner java = new Partitioner(Partitioning.JAVA, 205, 0);
+        Partitioner librdkafka = new Partitioner(Partitioning.LIBRDKAFKA, 205, 0);
+        String key = IntStream.range(0, 10_000)
+                .mapToObj(i -> "k" + i)
+                .filter(name ->
+                        java.partition(name.getBytes(UTF_8)) == 204 && librdkafka.partition(name.getBytes(UTF_8)) < 200)
+                .findFirst()
+                .orElseThrow();
+        for (int partition : List.of(203, 204)) {
+            run("{'key':'" + key + "','value':'v'}", "produce many --json --partition " + partition);
+        }
+
+        Await.until("all leaders answer", () -> page("many", "key=" + key).contains("5 partitions left"));
+        assertThat(rows("many", "key=" + key)).containsExactly("204-0");
+        assertThat(page("many", "key=" + key)).contains("skip=200\">Continue the search");
+        assertThat(rows("many", "key=" + key + "&skip=200")).containsExactly("203-0");
+    }
+
+    @Test
+    void aCsvFileNamesItsEncodingOnceAndKeepsNegativeNumbers() {
+        run("", "topic create signed --partitions 2");
+        run("{'key':'-7','value':'-2.5'}\n{'key':'-7+1','value':'-'}", "produce signed --json --partition 1");
+
+        List<String> lines = csv("signed", "");
+        assertThat(lines.get(0)).startsWith("\uFEFFtopic,");
+        assertThat(lines.get(1)).contains("\"-7\",\"text\",\"-2.5\"");
+        assertThat(lines.get(2)).contains("\"'-7+1\",\"text\",\"'-\"");
+        assertThat(csv("signed", "in=1")).isEqualTo(lines.subList(1, 3));
     }
 
     @Test
@@ -113,11 +134,7 @@ class ConsoleListTest {
                 .last()
                 .asString()
                 .contains("\"number\"");
-        assertThat(csv("numbers", "key=42&scope=all"))
-                .hasSize(2)
-                .last()
-                .asString()
-                .doesNotContain("\"number\"");
+        assertThat(csv("numbers", "key=42")).hasSize(2).last().asString().doesNotContain("\"number\"");
         assertThat(page("numbers", "key=x&keys=int64")).contains("is not of type int64");
     }
 
@@ -131,9 +148,6 @@ class ConsoleListTest {
                     .isEqualTo(303);
         }
         assertThat(rows("framed", "key=ann")).hasSize(1);
-        assertThat(page("framed", "key=ann"))
-                .contains("covers all 12 partitions", "scope=all")
-                .doesNotContain("puts this key");
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class RecordBrowser {
     private final RecordQuery query;
     private final TopicDirectory directory;
     private final SortedMap<Integer, String> unavailable = new TreeMap<>();
+    private Set<Integer> preferred = Set.of();
     private long bytesRead;
 
     /** When the fetches began. The lookups do not count, or one broker that hangs would leave no time for the others. */
@@ -74,6 +75,11 @@ public final class RecordBrowser {
 
     public int partitionCount() {
         return directory.partitions().size();
+    }
+
+    /** Spends a page's limits on these partitions before the others, so that a long search finds their records early. */
+    public void prefer(Set<Integer> partitions) {
+        preferred = Set.copyOf(partitions);
     }
 
     /**
@@ -198,7 +204,11 @@ public final class RecordBrowser {
                 .thenComparingInt(PartitionScan::partition);
         Comparator<PartitionScan> order = query.isForward() ? oldestFirst : oldestFirst.reversed();
         List<Found> found = new ArrayList<>();
+        List<PartitionScan> preferredScans = scans.stream()
+                .filter(scan -> preferred.contains(scan.partition()))
+                .toList();
         while (found.size() < query.maxRecords()) {
+            fill(preferredScans);
             fill(scans);
             PartitionScan first =
                     scans.stream().filter(PartitionScan::hasFound).min(order).orElse(null);

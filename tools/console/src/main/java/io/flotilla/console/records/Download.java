@@ -3,6 +3,7 @@ package io.flotilla.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.Outcome;
@@ -11,11 +12,13 @@ import io.flotilla.client.records.RecordQuery;
 import io.flotilla.client.records.RecordQuery.Direction;
 import io.flotilla.client.records.RecordScan;
 import io.flotilla.console.schemas.PageDecoder;
+import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Positions;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.record.Record;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One step of a download: the next matching records, partition by partition and oldest first. The browser joins the steps, so the
@@ -34,6 +37,7 @@ final class Download implements RecordScan.Visitor {
     private long records;
     private long uncommitted;
     private long skipped;
+    private int unread;
 
     Download(Visit visit, PageDecoder schemas) {
         this.visit = visit;
@@ -63,52 +67,67 @@ final class Download implements RecordScan.Visitor {
                 Queries.STEP_MILLIS,
                 decoder);
         RecordBrowser browser = new RecordBrowser(visit.client(), file.topic(), query);
-        KeyLookup key = KeyLookup.of(visit);
-        // The page's link says scope=all for keys with a schema.
-        List<Integer> partitions = key == null
-                ? Positions.partitions(visit, browser.partitionCount())
-                : key.scope(visit, browser.partitionCount(), false).partitions();
+        List<Integer> partitions = Positions.partitions(visit, browser.partitionCount());
         int first = partitions.get(0);
         int last = partitions.get(partitions.size() - 1);
         Position asked = Positions.position(visit, "from");
         Position from = asked instanceof Position.End ? new Position.Start() : asked;
         partition = (int) visit.number("in", first, last).orElse(first);
         long next = visit.number("next", 0, Long.MAX_VALUE).orElse(-1);
-        lines.append(next < 0 ? file.head() : "");
-        RecordScan scan = browser.scan(
-                partition,
+        lines.append(visit.text("in").isEmpty() ? file.head() : "");
+        RecordScan scan = open(
+                browser,
                 next < 0 ? from : new Position.Offset(next),
                 visit.number("until", 0, Long.MAX_VALUE).orElse(Long.MAX_VALUE));
-        if (next >= 0 && scan.position() > next) {
+        if (scan != null && next >= 0 && scan.position() > next) {
             gap(next, scan.position(), "were deleted during the download");
         }
         do {
-            if (!scan.isDone()) {
+            if (scan != null && !scan.isDone()) {
                 scan.advance(this);
             } else if (partition < last) {
-                partition = partitions.stream()
-                        .filter(later -> later > partition)
-                        .findFirst()
-                        .orElseThrow();
-                scan = browser.scan(partition, from, Long.MAX_VALUE);
+                partition++;
+                scan = open(browser, from, Long.MAX_VALUE);
             } else {
                 break;
             }
         } while (hasSpace() && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < Queries.STEP_MILLIS);
-        return scan.isDone() && partition == last ? response() : cutOff(scan, last);
+        if (scan != null && !scan.isDone()) {
+            return cutOff(
+                    visit.link("in", "" + partition, "next", "" + scan.position(), "until", "" + scan.end()),
+                    "partition %d, offset %d of %d".formatted(partition, scan.position(), scan.end()),
+                    last);
+        }
+        return partition == last
+                ? response()
+                : cutOff(
+                        visit.link("in", "" + (partition + 1), "next", "", "until", ""),
+                        "the end of partition " + partition,
+                        last);
     }
 
-    private Response cutOff(RecordScan scan, int last) {
-        String next = visit.link("in", "" + partition, "next", "" + scan.position(), "until", "" + scan.end());
+    /** Returns null, and marks the file, if the partition cannot be read now. The other partitions still can. */
+    private @Nullable RecordScan open(RecordBrowser browser, Position from, long until) {
+        try {
+            return browser.scan(partition, from, until);
+        } catch (ClientException e) {
+            if (!e.retriable()) {
+                throw e;
+            }
+            lines.append(file.incomplete(
+                    Formats.sentence("Records of partition " + partition + " are missing: " + e.getMessage())));
+            unread++;
+            return null;
+        }
+    }
+
+    private Response cutOff(String next, String position, int last) {
         if (!visit.isFromScript()) {
             lines.append(file.incomplete("One request returns only a part. The rest starts at " + next));
         }
         return response()
                 .with("x-next", next)
-                .with(
-                        "x-position",
-                        "partition %d, offset %d of %d".formatted(partition, scan.position(), scan.end())
-                                + (partition < last ? "; the last partition is " + last : ""));
+                .with("x-position", position + (partition < last ? "; the last partition is " + last : ""));
     }
 
     private Response response() {
@@ -121,6 +140,7 @@ final class Download implements RecordScan.Visitor {
                 .with("x-records", "" + records)
                 .with("x-uncommitted", "" + uncommitted)
                 .with("x-skipped", "" + skipped)
+                .with("x-unread", "" + unread)
                 .with("x-undecoded", schemas.problem() == null ? "0" : "1");
     }
 

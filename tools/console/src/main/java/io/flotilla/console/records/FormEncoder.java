@@ -2,6 +2,9 @@ package io.flotilla.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.client.records.Decoded;
+import io.flotilla.console.schemas.PageDecoder;
+import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.schemas.RegistryDecoder;
 import io.flotilla.console.schemas.TopicSubjects;
 import io.flotilla.console.web.Formats;
@@ -17,6 +20,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +32,14 @@ final class FormEncoder {
     private static final String WAY_OUT = " Nothing was written. To write the %s as it is, choose \"Not encoded\".";
 
     private final Visit visit;
+    private final RegistryAccess registry;
     private final TopicSubjects subjects;
     private final List<RecordHeader> headers;
 
-    FormEncoder(Visit visit, TopicSubjects subjects, List<RecordHeader> headers) {
+    FormEncoder(Visit visit, RegistryAccess registry, String topic, List<RecordHeader> headers) {
         this.visit = visit;
-        this.subjects = subjects;
+        this.registry = registry;
+        this.subjects = registry.subjects(visit, topic);
         this.headers = new ArrayList<>(headers);
     }
 
@@ -52,7 +58,26 @@ final class FormEncoder {
 
     /** Like {@link #encode(boolean, byte[])} for bytes that were not typed as text, and so may be encoded already. */
     byte @Nullable [] encodeBinary(boolean isKey, byte @Nullable [] bytes) {
-        return bytes != null && isEncoded(isKey, bytes) ? bytes : encode(isKey, bytes);
+        if (bytes == null || isRaw(isKey) || !isEncoded(isKey, bytes)) {
+            return encode(isKey, bytes);
+        }
+        if (newest(isKey).isPresent()) {
+            requireDecodable(isKey, bytes);
+        }
+        return bytes;
+    }
+
+    /** Avro without an id, or a number, can start like a schema id. The topic's consumers would fail on such bytes. */
+    private void requireDecodable(boolean isKey, byte[] bytes) {
+        PageDecoder decoder = registry.decoder(visit);
+        decoder.subjects().load();
+        Decoded decoded = decoder.decode(subjects.topic(), isKey, Unpooled.wrappedBuffer(bytes), headers);
+        if (decoded == null || decoded.json() == null || decoded.schemaId().isEmpty()) {
+            String why = Objects.requireNonNullElse(decoder.problem(), "it has no schema id");
+            throw Refusal.badInput(Formats.sentence("Consumers that use %s could not decode the %s: %s"
+                            .formatted(subjects.name(isKey), part(isKey), why))
+                    + WAY_OUT.formatted(part(isKey)));
+        }
     }
 
     /**

@@ -9,12 +9,12 @@ import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.RecordFilter;
 import io.flotilla.client.records.RecordType;
 import io.flotilla.console.web.Formats;
-import io.flotilla.console.web.Positions;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Visit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the records of the key in the parameter {@code key}, whose type is in {@code keys}. Without a type, it takes the key as the list
  * shows it: as text, as {@code 0x} and hex digits, or decoded. For one thread.
  */
-public final class KeyLookup implements RecordFilter {
+final class KeyLookup implements RecordFilter {
     private static final Pattern SHOWN_AS_HEX = Pattern.compile("0x(\\p{XDigit}{2})++");
 
     /** The bytes that the text can stand for. */
@@ -34,19 +34,6 @@ public final class KeyLookup implements RecordFilter {
 
     /** The JSON that it can stand for; none if the key has a type. */
     private final List<ByteBuf> decoded;
-
-    /**
-     * Where a lookup searches.
-     *
-     * @param partitions in order
-     * @param total how many the topic has
-     * @param homes where the usual partitioners put the key, as a sentence; empty if its bytes are unknown
-     */
-    public record Scope(List<Integer> partitions, int total, String homes) {
-        public boolean isPartial() {
-            return partitions.size() < total;
-        }
-    }
 
     private KeyLookup(List<byte[]> readings, List<String> json) {
         this.readings = readings;
@@ -87,53 +74,10 @@ public final class KeyLookup implements RecordFilter {
                         && record.keyForms().stream().anyMatch(form -> !form.equals(key) && decoded.contains(form)));
     }
 
-    /**
-     * Returns the key's usual partitions, unless the request names partitions or has {@code scope=all}.
-     *
-     * @param encoded whether the topic's keys have a schema, so that a text without a type does not tell their bytes
-     */
-    Scope scope(Visit visit, int count, boolean encoded) {
-        List<Integer> asked = Positions.partitions(visit, count);
-        if (count == 1 || (encoded && !decoded.isEmpty())) {
-            return new Scope(asked, count, "");
-        }
-        List<Integer> java = homes(Partitioning.JAVA, count);
-        List<Integer> librdkafka = homes(Partitioning.LIBRDKAFKA, count);
-        boolean narrow =
-                visit.text("partition").isBlank() && !visit.text("scope").equals("all");
-        return new Scope(
-                narrow
-                        ? Stream.concat(java.stream(), librdkafka.stream())
-                                .distinct()
-                                .sorted()
-                                .toList()
-                        : asked,
-                count,
-                "Java's partitioner puts this key in %s, and librdkafka's in %s."
-                        .formatted(named(java), named(librdkafka)));
-    }
-
-    private List<Integer> homes(Partitioning partitioning, int count) {
-        return readings.stream()
-                .map(new Partitioner(partitioning, count, 0)::partition)
-                .distinct()
-                .sorted()
-                .toList();
-    }
-
-    /** Names partitions that are in order: "partition 3", "partitions 3 and 7" or "partitions 0 to 9". */
-    public static String named(List<Integer> partitions) {
-        int size = partitions.size();
-        int first = partitions.get(0);
-        int last = partitions.get(size - 1);
-        if (size == 1) {
-            return "partition " + first;
-        }
-        if (size > 2 && last - first == size - 1) {
-            return "partitions " + first + " to " + last;
-        }
-        return partitions.subList(0, size - 1).stream()
-                .map(String::valueOf)
-                .collect(Collectors.joining(", ", "partitions ", " and " + last));
+    /** Returns where the usual partitioners put the key today. Others, or an earlier number of partitions, put it elsewhere. */
+    Set<Integer> likelyPartitions(int count) {
+        return Stream.of(Partitioning.JAVA, Partitioning.LIBRDKAFKA)
+                .flatMap(partitioning -> readings.stream().map(new Partitioner(partitioning, count, 0)::partition))
+                .collect(Collectors.toSet());
     }
 }

@@ -1,15 +1,11 @@
 package io.flotilla.console.records;
 
 import io.flotilla.client.records.RecordBrowser.Page;
-import io.flotilla.console.schemas.ChosenSubjects;
 import io.flotilla.console.search.Search;
 import io.flotilla.console.web.Formats;
-import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Visit;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param forward whether it lists the oldest first
  * @param search what chose the records; it may be empty
  * @param busy whether other searches left this one no time to read
- * @param partitions those that were read, in order
- * @param leftOut how many more were asked for than a page reads
- * @param keyScope where a key is looked up; null if none is
+ * @param partitions those that were read
+ * @param skipped how many of the partitions that were asked for come before these
+ * @param leftOut how many come after these
  * @param undecoded why some records that name a schema stayed bytes; null if none did
  * @param unmarked why records that are not encoded have no mark; null if they have
  */
@@ -32,13 +28,13 @@ public record Listing(
         Rendering rendering,
         Columns columns,
         List<Integer> partitions,
+        int skipped,
         int leftOut,
-        KeyLookup.@Nullable Scope keyScope,
         @Nullable String undecoded,
         @Nullable String unmarked) {
-    /** Whether a limit on bytes or time, or a missing leader, ended the page before it was full. */
-    public boolean stoppedEarly() {
-        return page.remaining() > 0 && page.found().size() < RecordPages.MAX_RECORDS;
+    /** Whether {@link #onward} leads anywhere. A search goes on with the partitions that this page left out. */
+    public boolean goesOn() {
+        return page.remaining() > 0 || (leftOut > 0 && !search.isEmpty());
     }
 
     /** Says how far the page got. */
@@ -59,6 +55,9 @@ public record Listing(
 
     /** Says what lies ahead. */
     public String rest() {
+        if (page.remaining() == 0 && goesOn()) {
+            return Formats.count(leftOut, "partition") + " left";
+        }
         return page.remaining() == 0
                 ? "No " + (forward ? "newer" : "older") + " records"
                 : Formats.count(page.remaining(), (forward ? "newer" : "older") + " offset") + " left";
@@ -66,7 +65,7 @@ public record Listing(
 
     /** Returns the URL that goes on in the same direction. */
     public String onward(Visit visit) {
-        return link(visit, forward, page.next());
+        return page.remaining() > 0 ? link(visit, forward, page.next()) : nextPartitions(visit);
     }
 
     /** Returns the URL that reads the other way from where this page began. */
@@ -97,29 +96,14 @@ public record Listing(
 
     /** Returns the URL of the first step of a download, which covers all pages. */
     public String download(Visit visit, String format) {
-        String scope = keyScope == null || keyScope.isPartial() ? "" : "all";
         return visit.path() + "/download"
-                + visit.link("as", format, "scope", scope, "after", "", "before", "", "tail", "", "seen", "")
+                + visit.link("as", format, "skip", "", "after", "", "before", "", "tail", "", "seen", "")
                         .substring(visit.path().length());
-    }
-
-    /** Returns the part of a query that carries the choice of number types to another page; it starts with an ampersand. */
-    public static String numberTypes(Visit visit) {
-        return Stream.concat(Stream.of("keys", "values"), ChosenSubjects.PARAMETERS.stream())
-                .filter(name -> !visit.text(name).isEmpty())
-                .map(name -> "&" + name + "=" + Links.encode(visit.text(name)))
-                .collect(Collectors.joining());
-    }
-
-    /** Returns the URL that looks up the key in every partition. */
-    public String everyPartition(Visit visit) {
-        return visit.link("scope", "all", "partition", "", "after", "", "before", "");
     }
 
     /** Returns the URL of the partitions that follow those of this page. */
     public String nextPartitions(Visit visit) {
-        int last = partitions.get(partitions.size() - 1);
-        return visit.link("partition", (last + 1) + "-" + (last + leftOut), "after", "", "before", "");
+        return visit.link("skip", "" + (skipped + partitions.size()), "after", "", "before", "");
     }
 
     private static String link(Visit visit, boolean forward, Map<Integer, Long> offsets) {

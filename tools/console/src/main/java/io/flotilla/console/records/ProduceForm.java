@@ -1,6 +1,7 @@
 package io.flotilla.console.records;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.records.KeyPlacement;
 import io.flotilla.client.records.NewRecord;
@@ -66,8 +67,8 @@ public final class ProduceForm {
             placed.forEach(producer::add);
             producer.flush();
         }
-        String types = Listing.numberTypes(visit).replaceFirst("&", "?");
-        return visit.done(Links.topic(topic) + "/records" + types, "Produced a record to " + topic + "." + remarks);
+        String next = Links.topic(topic) + (visit.may().onTopic(Operation.READ, topic) ? "/records" : "/records/new");
+        return visit.done(TypeChoices.carriedTo(next, visit), "Produced a record to " + topic + "." + remarks);
     }
 
     private static void limitSearch(long startNanos) {
@@ -113,8 +114,7 @@ public final class ProduceForm {
         if (tombstone && !value.isEmpty()) {
             throw Refusal.badInput("A tombstone has no value. Clear the value or the checkbox.");
         }
-        FormEncoder encoder =
-                new FormEncoder(visit, registry.subjects(visit, visit.text("topic")), headers(visit.text("headers")));
+        FormEncoder encoder = new FormEncoder(visit, registry, visit.text("topic"), headers(visit.text("headers")));
         return new NewRecord(
                 key.isEmpty() ? null : encode(visit, encoder, true, key),
                 tombstone ? null : encode(visit, encoder, false, value),

@@ -31,6 +31,9 @@ record RecordFile(boolean csv, String topic, Decoder decoder, Columns columns) {
     /** A spreadsheet runs a cell that starts with one of these as a formula. */
     private static final String FORMULA_STARTS = "=+-@\t\r";
 
+    /** Without it, Excel reads the file in the computer's legacy code page. */
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
     private static final Pattern NUMBER = Pattern.compile("-?\\d++(\\.\\d++)?([eE][-+]?\\d++)?");
 
     /**
@@ -70,7 +73,7 @@ record RecordFile(boolean csv, String topic, Decoder decoder, Columns columns) {
         if (!csv) {
             return "";
         }
-        return "topic,partition,offset,timestamp,transaction,key,key_encoding,"
+        return BYTE_ORDER_MARK + "topic,partition,offset,timestamp,transaction,key,key_encoding,"
                 + (columns.names().isEmpty()
                         ? "value,value_encoding,headers"
                         : "value_encoding,"
@@ -129,9 +132,8 @@ record RecordFile(boolean csv, String topic, Decoder decoder, Columns columns) {
             return Stream.of(value.text(), value.encoding(), json(out -> writeHeaders(record.headers(), out)))
                     .map(RecordFile::cell);
         }
-        // A negative number is no formula, and must stay a number to be summed.
         return Stream.concat(Stream.of(value.encoding()), columns.whole(new Candidate(topic, record, decoder)).stream())
-                .map(text -> NUMBER.matcher(text).matches() ? "\"" + text + "\"" : cell(text));
+                .map(RecordFile::cell);
     }
 
     /** Returns the line that says what a file lacks. {@code produce --json} refuses it. */
@@ -147,7 +149,10 @@ record RecordFile(boolean csv, String topic, Decoder decoder, Columns columns) {
     }
 
     private static String cell(String text) {
-        boolean formula = !text.isEmpty() && FORMULA_STARTS.indexOf(text.charAt(0)) >= 0;
+        // A negative number is no formula, and must stay a number to be summed.
+        boolean formula = !text.isEmpty()
+                && FORMULA_STARTS.indexOf(text.charAt(0)) >= 0
+                && !NUMBER.matcher(text).matches();
         return "\"" + (formula ? "'" : "") + text.replace("\"", "\"\"") + "\"";
     }
 

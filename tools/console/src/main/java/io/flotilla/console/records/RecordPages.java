@@ -1,6 +1,7 @@
 package io.flotilla.console.records;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Position;
 import io.flotilla.client.records.Found;
 import io.flotilla.client.records.RecordBrowser;
@@ -19,8 +20,10 @@ import io.flotilla.console.web.Positions;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Lists, searches, follows and downloads the records of a topic, and shows one of them. */
 public final class RecordPages {
@@ -56,6 +59,7 @@ public final class RecordPages {
     }
 
     private static Response page(Visit visit, PageDecoder decoder, SearchSlots slots) {
+        visit.may().requireOnTopic(Operation.READ, visit.text("topic"));
         return visit.page(
                 "records/list",
                 new Model(Attempt.of(() -> list(visit, decoder, slots)).requireFound(), decoder.subjects()));
@@ -93,11 +97,14 @@ public final class RecordPages {
                 columns);
         RecordBrowser browser = new RecordBrowser(visit.client(), visit.text("topic"), query);
         KeyLookup key = KeyLookup.of(visit);
-        KeyLookup.Scope scope =
-                key == null ? null : key.scope(visit, browser.partitionCount(), hasEncodedKeys(visit, marker));
-        List<Integer> asked =
-                scope == null ? Positions.partitions(visit, browser.partitionCount()) : scope.partitions();
-        List<Integer> partitions = asked.subList(0, Math.min(asked.size(), MAX_PARTITIONS));
+        int count = browser.partitionCount();
+        Set<Integer> likely = key == null ? Set.of() : key.likelyPartitions(count);
+        browser.prefer(likely);
+        List<Integer> asked = Positions.partitions(visit, count).stream()
+                .sorted(Comparator.comparing(partition -> !likely.contains(partition)))
+                .toList();
+        int skipped = (int) visit.number("skip", 0, asked.size() - 1).orElse(0);
+        List<Integer> partitions = asked.subList(skipped, Math.min(asked.size(), skipped + MAX_PARTITIONS));
         Page page = tail
                 ? browser.readSince(partitions, Cursor.parse(visit.text("seen")))
                 : browser.read(partitions, from, Cursor.parse(forward ? after : before));
@@ -109,16 +116,10 @@ public final class RecordPages {
                 rendering,
                 columns,
                 partitions,
-                asked.size() - partitions.size(),
-                scope,
+                skipped,
+                asked.size() - skipped - partitions.size(),
                 decoder.problem(),
                 marker.problem());
-    }
-
-    private static boolean hasEncodedKeys(Visit visit, UnencodedMarker marker) {
-        return marker.keys() != null
-                || !visit.text("keySubject").isBlank()
-                || InternalRecords.knows(visit.text("topic"));
     }
 
     private static Response single(Visit visit, PageDecoder decoder) {

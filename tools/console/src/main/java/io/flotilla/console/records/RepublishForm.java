@@ -126,9 +126,7 @@ public final class RepublishForm {
         // Read only if needed, since retention may have deleted it while the user typed.
         Supplier<Record> source = () -> Queries.whole(visit).record();
         FormEncoder encoder = new FormEncoder(
-                visit,
-                registry.subjects(visit, topic),
-                kept.contains("headers") ? source.get().headers() : headers(visit));
+                visit, registry, topic, kept.contains("headers") ? source.get().headers() : headers(visit));
         NewRecord record = new NewRecord(
                 part(visit, encoder, source, true),
                 part(visit, encoder, source, false),

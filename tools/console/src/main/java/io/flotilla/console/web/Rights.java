@@ -93,6 +93,11 @@ public final class Rights {
         require(onCluster(operation), named(operation).onCluster());
     }
 
+    /** Like {@link #requireOnCluster}, for a topic. */
+    public void requireOnTopic(Operation operation, String topic) {
+        require(onTopic(operation, topic), named(operation).onTopic(topic));
+    }
+
     /** Loads a part of a page only if the user has this right on the cluster. */
     public <T> Part<T> loadWithCluster(Operation operation, Supplier<T> loader) {
         return onCluster(operation)

@@ -75,6 +75,11 @@ document.addEventListener("change", ({target}) => {
   if (target.matches("[data-submit]")) target.form.requestSubmit();
 });
 
+// A quick answer can put another form's button under the second click of a double click.
+document.addEventListener("click", event => {
+  if (event.detail > 1 && event.target.closest("form[method=post] button:not([type=button])")) event.preventDefault();
+});
+
 document.addEventListener("submit", async event => {
   const form = event.target;
   if (form.getAttribute("method") !== "post") {
@@ -88,19 +93,23 @@ document.addEventListener("submit", async event => {
   try {
     const body = new URLSearchParams(new FormData(form, event.submitter));
     const html = await request(form.getAttribute("action"), {method: "POST", body});
-    if (html) document.querySelector("main").replaceWith(parse(html).querySelector("main"));
+    // The browser is leaving. The form stays busy, or it could act again until the next page arrives.
+    if (html === null) return;
+    document.querySelector("main").replaceWith(parse(html).querySelector("main"));
   } catch (error) {
     const message = Object.assign(document.createElement("p"), {className: "notice bad form-error", role: "alert"});
     message.textContent = error.message;
     form.append(message);
     message.scrollIntoView({block: "nearest"});
-  } finally {
-    form.ariaBusy = null;
   }
+  form.ariaBusy = null;
 });
 
 addEventListener("beforeunload", () => root.classList.add("loading"));
-addEventListener("pageshow", () => root.classList.remove("loading"));
+addEventListener("pageshow", ({persisted}) => {
+  root.classList.remove("loading");
+  if (persisted) for (const form of document.forms) form.ariaBusy = null;
+});
 
 // Live updates: each element with an id and data-live="MILLISECONDS" follows the same element of the reloaded page.
 

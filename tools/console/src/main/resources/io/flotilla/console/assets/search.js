@@ -62,12 +62,6 @@ function addStep(page) {
   showTimes();
 }
 
-/** A key that is not in its usual partitions may be in any other. */
-function widenIfNoMatch() {
-  const everywhere = document.querySelector("[data-if-no-match]");
-  if (everywhere && !onward() && list.children.length === 0) location.replace(everywhere.href);
-}
-
 let searching = false;
 
 async function search() {
@@ -89,7 +83,7 @@ async function search() {
         `${count(list.children.length, "match", "matches")} in ${count(covered, "offset")}, ${list.dataset.order}`;
       task.progress.value = covered / Math.max(1, total);
       task.say(busy ? "Waiting for other searches…" : `Searched ${number(covered)} of ${count(total, "offset")}…`);
-      if (!busy && step.covered === "0" && onward()) throw new Error("The remaining partitions cannot be read now.");
+      if (!busy && step.covered === "0" && step.remaining !== "0") throw new Error("The remaining partitions cannot be read now.");
       await pause(busy);
     }
     if (!onward()) ending = document.querySelector("#gaps .notice") ? "The search has ended, but see the notice above." : "The search is complete.";
@@ -100,7 +94,6 @@ async function search() {
   task.end(ending);
   if (onward()) onward().hidden = false;
   searching = false;
-  widenIfNoMatch();
 }
 
 if (list && "search" in list.dataset && onward()) {
@@ -110,8 +103,6 @@ if (list && "search" in list.dataset && onward()) {
     if (!searching) search();
   });
   search();
-} else {
-  widenIfNoMatch();
 }
 
 // Download
@@ -149,13 +140,13 @@ async function download(link) {
   const format = link.dataset.download;
   const task = startTask("download", "Downloading…");
   const parts = [];
-  const totals = {records: 0, uncommitted: 0, skipped: 0, undecoded: 0};
+  const totals = {records: 0, uncommitted: 0, skipped: 0, unread: 0, undecoded: 0};
   const cutOff = await collect(link.href, task, parts, totals);
   downloading = false;
   if (parts.length === 0) return task.end(cutOff);
   // The same lines as RecordFile.incomplete writes.
   if (cutOff) parts.push(format === "csv" ? `"INCOMPLETE: ${cutOff.replaceAll('"', '""')}"\r\n` : `${JSON.stringify({incomplete: cutOff})}\n`);
-  const name = `${location.pathname.split("/")[2]}${cutOff || totals.skipped ? "-incomplete" : ""}.${format}`;
+  const name = `${location.pathname.split("/")[2]}${cutOff || totals.skipped || totals.unread ? "-incomplete" : ""}.${format}`;
   const href = URL.createObjectURL(new Blob(parts));
   Object.assign(document.createElement("a"), {href, download: name}).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
@@ -163,6 +154,7 @@ async function download(link) {
     `Saved ${count(totals.records, "record")} as ${name}.`,
     cutOff,
     totals.skipped && `The file lacks ${count(totals.skipped, "offset")}, and says which.`,
+    totals.unread && `The file lacks ${count(totals.unread, "partition")} that did not answer, and says which.`,
     totals.uncommitted && `Marked as not committed: ${number(totals.uncommitted)}. Tick Committed only to leave them out.`,
     totals.undecoded && "Some records were not decoded, so they were searched and saved as bytes.",
   ].filter(Boolean).join(" "));

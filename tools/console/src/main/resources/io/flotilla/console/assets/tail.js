@@ -10,6 +10,26 @@ const stale = document.getElementById("stale");
 const pause = document.getElementById("pause");
 pause.hidden = !list;
 
+const summary = document.getElementById("summary");
+const title = summary?.textContent;
+/** Rows that have arrived but are not shown yet, newest first. */
+const waiting = document.createDocumentFragment();
+
+const trim = rows => [...rows.children].slice(MAX_SHOWN).forEach(row => row.remove());
+
+/** New rows wait while a record is open, since they would push it off the screen. */
+function showWaiting() {
+  if (!list.querySelector(":scope > li > details[open]")) {
+    list.prepend(waiting);
+    trim(list);
+    showTimes();
+  }
+  const rows = waiting.childElementCount;
+  summary.textContent = rows === 0 ? title : `Live tail: ${rows}${rows === MAX_SHOWN ? " or more" : ""} new. Close the open record to see them.`;
+}
+
+list?.addEventListener("toggle", showWaiting, true);
+
 async function poll() {
   const page = await load(list.dataset.poll);
   if (!page) return;
@@ -19,8 +39,9 @@ async function poll() {
   const arrived = [...fresh.children];
   if (arrived.length > 0) document.querySelector(".empty")?.remove();
   arrived.forEach(record => record.classList.add("fresh"));
-  list.prepend(...arrived);
-  [...list.children].slice(MAX_SHOWN).forEach(record => record.remove());
+  waiting.prepend(...arrived);
+  trim(waiting);
+  showWaiting();
   await refreshOutcomes();
   showTimes();
 }
