@@ -150,6 +150,9 @@ final class Offsets {
                 log.add(at.topic(), at.partition(), old == null ? -1 : old.offset(), each.offset());
             }
             log.write();
+            if (group != null) {
+                group.offsets.noteSeek(clock.millis());
+            }
         }
         return outcome;
     }

@@ -4,7 +4,11 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RecordReader;
+import io.flotilla.wire.record.TimestampType;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * read every record still stands before the last transaction's marker.
  *
  * @param offset no record lies between the start of the search and it
- * @param timestamp the batch's largest, or {@link RecordBatch#NO_TIMESTAMP} if the search found none or gave up
+ * @param timestamp that of the first unread record, or {@link RecordBatch#NO_TIMESTAMP} if the search found none or gave up
  */
 record FirstRecord(long offset, long timestamp) {
     /** Covers the markers of dozens of transactions, so most searches end with this read. */
@@ -87,13 +91,39 @@ record FirstRecord(long offset, long timestamp) {
                 RecordBatch batch = cursor.batch();
                 if (!batch.isControl() && batch.recordCount() > 0 && batch.nextOffset() > next) {
                     long first = Math.max(next, batch.baseOffset());
-                    batches.add(new Batch(first, batch.maxTimestamp(), batch.producerId(), batch.isTransactional()));
+                    batches.add(
+                            new Batch(first, timestampAt(batch, first), batch.producerId(), batch.isTransactional()));
                 }
                 next = Math.max(next, batch.nextOffset());
             }
             return new Chunk(batches, next);
         } finally {
             bytes.release();
+        }
+    }
+
+    /**
+     * One batch can span hours. A loop must not decompress, so in a compressed batch the first record stands for all, or the newest if
+     * compaction has overwritten the first one's time.
+     */
+    private static long timestampAt(RecordBatch batch, long offset) {
+        if (batch.timestampType() == TimestampType.LOG_APPEND_TIME || batch.baseTimestamp() < 0) {
+            return batch.maxTimestamp();
+        }
+        long first = batch.hasDeleteHorizon() ? batch.maxTimestamp() : batch.baseTimestamp();
+        boolean startsThere = offset == batch.baseOffset() && !batch.isCompacted();
+        if (startsThere || batch.compressionId() != Compression.NONE.id()) {
+            return first;
+        }
+        try (RecordReader record = new RecordReader(batch)) {
+            while (record.next()) {
+                if (record.offset() >= offset) {
+                    return record.timestamp() < 0 ? first : record.timestamp();
+                }
+            }
+            return batch.maxTimestamp();
+        } catch (InvalidBatchException e) {
+            return first;
         }
     }
 

@@ -104,6 +104,7 @@ public final class MetricsComponent implements Component {
                 new DescribeTrafficHandler(
                         parts.metrics(),
                         parts.shards().metrics(),
+                        () -> parts.metadata().image(),
                         parts.environment().clock()));
     }
 

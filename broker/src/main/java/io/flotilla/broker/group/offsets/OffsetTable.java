@@ -40,10 +40,16 @@ public final class OffsetTable {
 
     private long lastCommitMs;
     private long commitIntervalMs;
+    private long lastSeekMs = -1;
 
-    /** Returns the time between the last two commits of the partition that was committed last; 0 if it had only one. */
+    /** Returns the time between the last two commits of the partition that was committed last; 0 if it had only one, or a seek came last. */
     public long commitIntervalMs() {
-        return commitIntervalMs;
+        return lastSeekMs >= lastCommitMs ? 0 : commitIntervalMs;
+    }
+
+    /** Notes, only in memory, that the commits up to now end with an operator's, which says nothing about the consumers' pace. */
+    public void noteSeek(long nowMs) {
+        lastSeekMs = nowMs;
     }
 
     /** Returns the time of the latest commit, in milliseconds since the epoch; 0 if there was none. */

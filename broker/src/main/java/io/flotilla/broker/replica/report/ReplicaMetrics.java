@@ -1,14 +1,16 @@
 package io.flotilla.broker.replica.report;
 
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.metrics.Timing;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** What all replicas of a broker count together. Thread-safe. */
@@ -36,9 +38,16 @@ public final class ReplicaMetrics {
         return Optional.ofNullable(topics.get(topicId));
     }
 
-    /** Adds up one counter of all topics. */
-    public long sum(ToLongFunction<TopicTraffic> counter) {
-        return topics.values().stream().mapToLong(counter).sum();
+    /** Returns the counters of applications' topics, without those in which brokers keep offsets and transactions. */
+    public List<TopicTraffic> ofUserTopics(MetadataImage image) {
+        List<TopicTraffic> found = new ArrayList<>();
+        topics.forEach((id, traffic) -> {
+            TopicInfo topic = image.topic(id);
+            if (topic != null && !topic.internal()) {
+                found.add(traffic);
+            }
+        });
+        return found;
     }
 
     /** Drops the counters of deleted topics. For one thread. */
