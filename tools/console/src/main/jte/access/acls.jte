@@ -11,6 +11,9 @@
       <input type="search" name="q" value="${visit.text("q")}" size="26" placeholder="Search users and resources" aria-label="Search users and resources">
       <button>Search</button>
     </form>
+    @if(!visit.text("user").isEmpty())
+      <p>The ACLs of user <strong><bdi>${visit.text("user")}</bdi></strong>, and those for all users. <a href="/acls">Show all ACLs</a></p>
+    @endif
     <section class="card">
       @if(model.get().acls().total() > 0)
         <div class="table"><table>
@@ -29,7 +32,7 @@
           </tbody>
         </table></div>
         @template.ui.pager(visit = visit, paging = model.get().acls())
-      @elseif(!visit.text("q").isBlank())
+      @elseif(!visit.text("q").isBlank() || !visit.text("user").isEmpty())
         @template.ui.empty(title = "No ACL matches", content = @`Change the search, or <a href="/acls">show all ACLs</a>.`)
       @else
         @template.ui.empty(title = "No ACLs", content = @`A producer needs Write on its topic. A consumer needs Read on its topic and on its group.`)

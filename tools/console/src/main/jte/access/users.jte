@@ -16,7 +16,7 @@
               <td class="wrap"><bdi>${user.name()}</bdi> @if(user.name().equals(visit.user()))<span class="badge">You</span>@endif</td>
               <td class="wide-only muted">${user.mechanisms()}</td>
               <td class="num">
-                <a href="/acls?q=${Links.encode("User:" + user.name())}">ACLs</a>
+                <a href="/acls?user=${Links.encode(user.name())}">ACLs</a>
                 @if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER)) · <a href="/users/delete?name=${Links.encode(user.name())}">Delete</a>@endif
               </td>
             </tr>

@@ -17,7 +17,8 @@
     @else
       @template.ui.form(visit = visit, action = action, submit = "Start maintenance", content = @`
         <input type="hidden" name="mode" value="on">
-        <p>This moves ${Formats.count(broker.leaders(), "leader")} to other brokers. The broker keeps ${Formats.count(broker.replicas(), "replica")}, also while it is down.</p>
+        <p>${model.handover().describe()}</p>
+        <p>The broker keeps ${Formats.count(broker.replicas(), "replica")}, also while it is down.</p>
         @if(!broker.alive())
           <p class="notice info">The broker is down.</p>
         @elseif(model.stop().safe())

@@ -4,6 +4,7 @@
 @import io.flotilla.client.groups.Group
 @import io.flotilla.client.groups.GroupType
 @import io.flotilla.console.groups.PauseForm
+@import io.flotilla.console.groups.SeekForm
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Group group
@@ -23,7 +24,7 @@
     @if(group.type() == GroupType.STREAMS)@template.ui.tab(visit = visit, href = "/group/topology" + query, label = "Topology")@endif
     @if(group.type() == GroupType.SHARE)@template.ui.tab(visit = visit, href = "/group/dead-letters" + query, label = "Dead letters")@endif
     @if(!visit.readOnly())
-      @if(group.readsPartitions() && visit.may().onGroup(Operation.READ, group.id()))@template.ui.tab(visit = visit, href = "/group/seek" + query, label = "Seek")@endif
+      @if(SeekForm.isOffered(visit, group))@template.ui.tab(visit = visit, href = "/group/seek" + query, label = "Seek")@endif
       @if(group.readsPartitions() && group.type() != GroupType.STREAMS && visit.may().onGroup(Operation.ALTER_CONFIGS, group.id()))
         @template.ui.tab(visit = visit, href = "/group/pause" + query, label = pause.isEmpty() ? "Pause" : "Resume")
       @endif

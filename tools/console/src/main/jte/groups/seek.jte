@@ -13,7 +13,7 @@
     <label>Seek to @template.ui.select(visit = visit, name = "to", options = List.of("start", "The oldest record", "end", "The end", "time", "A time", "offset", "An offset"))</label>
     @template.ui.position(visit = visit)
     <label>Topic <input name="topic" value="${visit.text("topic")}" list="topics" placeholder="All that it reads" autocomplete="off"></label>
-    <datalist id="topics">@for(String topic : group.topics())<option value="${topic}"></option>@endfor</datalist>
+    <datalist id="topics">@for(String topic : SeekForm.topics(visit, group))<option value="${topic}"></option>@endfor</datalist>
     <label>Partitions <input name="partition" value="${visit.text("partition")}" size="7" placeholder="All" title="A number, or a range such as 0-9" autocomplete="off"></label>
     <button class="${model.preview() == null ? "primary" : null}">Preview</button>
   </form>

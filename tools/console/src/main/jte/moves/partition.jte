@@ -34,11 +34,13 @@
           <header><h2>Preview</h2></header>
           @template.ui.form(visit = visit, action = page + "/move", submit = "Start the move", danger = resizes, content = @`
             <input type="hidden" name="to" value="${Formats.list(preview.target())}">
+            @if(!preview.obstacle().isEmpty())<p class="notice bad" role="alert">${preview.obstacle()}</p><p>Only then:</p>@endif
             <ul>
               @for(int broker : preview.adding())<li>Broker ${broker} gets a replica, and copies ${model.partition().bytes() == null ? "the log" : Formats.bytes(model.partition().bytes())}.</li>@endfor
               @for(int broker : preview.removing())<li>Broker ${broker} deletes its replica at the end.</li>@endfor
               <li>Broker ${preview.target().get(0)} is the preferred leader.</li>
-              <li>The partition stays available, and the balancer leaves it where you put it.</li>
+              @if(preview.obstacle().isEmpty())<li>The partition stays available.</li>@endif
+              <li>The balancer leaves the partition where you put it.</li>
             </ul>
             @for(int broker : preview.down())<p class="notice warn">Broker ${broker} is down. The move may wait until it is back.</p>@endfor
             @if(resizes)

@@ -13,9 +13,8 @@
           @if(node.answers())
             term ${row.term()} · committed ${Formats.known(row.commitIndex())} · synced ${Formats.known(row.syncedIndex())} · written ${Formats.known(row.lastIndex())}
           @else
-            @if(row.matchIndex() > 0)had synced ${Formats.number(row.matchIndex())}@endif
-            @if(row.matchIndex() > 0 && row.silentMs() > 0)·@endif
-            @if(row.silentMs() > 0)silent for ${io.flotilla.client.Amounts.duration(java.time.Duration.ofMillis(row.silentMs()))}@endif
+            ${row.matchIndex() > 0 ? "had synced " + Formats.number(row.matchIndex()) : "its log is unknown"}
+            @if(row.silentMs() > 0)· silent for ${io.flotilla.client.Amounts.duration(java.time.Duration.ofMillis(row.silentMs()))}@endif
           @endif
         </span>
       </p>

@@ -26,24 +26,31 @@
       @elseif(!visit.may().onTopic(Operation.DELETE, topic))
         <p class="notice info">To trim or delete this topic, you need the right <code>DELETE</code> on it.</p>
       @else
-        <section class="card">
-          <header><h2>Trim</h2></header>
-          @template.ui.form(visit = visit, action = path + "/trim", submit = "Preview", content = @`
-            <p class="muted">Deletes the oldest records for good, even those that a group holds. The topic and its offsets stay.</p>
-            <div class="fields">
-              <label>Records
-                <select name="records">
-                  <option value="time">Before a time</option>
-                  <option value="offset">Before an offset</option>
-                  <option value="all">All</option>
-                </select>
-              </label>
-              <label><span>Time (<span id="at-zone">UTC</span>) or offset</span> <input name="before" placeholder="2026-01-31 12:00" autocomplete="off"></label>
-              <input type="hidden" name="zone">
-              <label>Partition <input name="partition" type="number" min="0" max="${partitions - 1}" placeholder="All"></label>
-            </div>
-          `)
-        </section>
+        @if(model.rules().isOnlyCompacted())
+          <p class="notice info">
+            <strong>A compacted topic cannot be trimmed.</strong>
+            To delete a key, produce a tombstone. A trim needs <code>delete</code> in <code>cleanup.policy</code>, which also turns retention on.
+          </p>
+        @else
+          <section class="card">
+            <header><h2>Trim</h2></header>
+            @template.ui.form(visit = visit, action = path + "/trim", submit = "Preview", content = @`
+              <p class="muted">Deletes the oldest records for good, even those that a group holds. The topic and its offsets stay.</p>
+              <div class="fields">
+                <label>Records
+                  <select name="records">
+                    <option value="time">Before a time</option>
+                    <option value="offset">Before an offset</option>
+                    <option value="all">All</option>
+                  </select>
+                </label>
+                <label><span>Time (<span id="at-zone">UTC</span>) or offset</span> <input name="before" placeholder="2026-01-31 12:00" autocomplete="off"></label>
+                <input type="hidden" name="zone">
+                <label>Partition <input name="partition" type="number" min="0" max="${partitions - 1}" placeholder="All"></label>
+              </div>
+            `)
+          </section>
+        @endif
         <section class="card">
           <header><h2>Delete</h2></header>
           @template.ui.form(visit = visit, action = path + "/delete", submit = "Delete topic", danger = true, content = @`

@@ -11,9 +11,11 @@ import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,9 +26,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** One broker in this process with its console, and plain HTTP clients for it. */
 final class ConsoleFixture implements AutoCloseable {
+    private static final Pattern HIDDEN = Pattern.compile("type=\"hidden\" name=\"([^\"]+)\" value=\"([^\"]*)\"");
     private static final Pattern CSRF = Pattern.compile("name=\"csrf\" value=\"([^\"]+)\"");
 
     private final Map<String, String> properties = new HashMap<>();
@@ -115,6 +119,15 @@ final class ConsoleFixture implements AutoCloseable {
         /** Sends a form as a page would, with its token. */
         HttpResponse<String> submit(String path, String form) {
             return post(path, form + "&csrf=" + token(path.equals("/login") ? path : "/new-topic"));
+        }
+
+        /** Confirms the preview that a page shows, as a browser would: with its hidden fields. */
+        HttpResponse<String> confirm(HttpResponse<String> preview, String name) {
+            String form = HIDDEN.matcher(preview.body())
+                    .results()
+                    .map(field -> field.group(1) + "=" + URLEncoder.encode(field.group(2), StandardCharsets.UTF_8))
+                    .collect(Collectors.joining("&"));
+            return post(preview.uri().getRawPath(), form + "&confirm=" + name);
         }
 
         String token(String page) {

@@ -84,7 +84,7 @@ class ConsoleHttpTest {
             assertThat(rates.producedRecordsPerSecond()).isPositive();
             assertThat(rates.commitSeconds(0.5)).isPresent();
         }
-        String trimmed = visitor.submit("/topics/orders/trim", "records=all&confirm=orders")
+        String trimmed = visitor.confirm(visitor.submit("/topics/orders/trim", "records=all"), "orders")
                 .headers()
                 .firstValue("location")
                 .orElseThrow();
@@ -95,7 +95,7 @@ class ConsoleHttpTest {
         long producedMs = System.currentTimeMillis();
         String shorter = "name=retention.ms&value=1";
         Await.until("the record is older than 1 ms", () -> System.currentTimeMillis() > producedMs + 1);
-        assertThat(visitor.submit("/topics/orders/settings", shorter).body()).contains("deletes about 1 of 1 records");
+        assertThat(visitor.submit("/topics/orders/settings", shorter).body()).contains("expires about 1 of 1 records");
         assertThat(fixture.broker().image().topic("orders").configs()).doesNotContainKey("retention.ms");
         assertThat(visitor.submit("/topics/orders/settings", shorter + "&confirm=orders")
                         .statusCode())

@@ -82,11 +82,12 @@ class ConsoleLoginTest {
         Await.until("admin sees the topic", () -> admin.get("/topics").body().contains("payroll"));
 
         assertThat(alice.get("/topics").body()).contains("No topics to show");
-        assertThat(alice.get("/").body()).contains("You may not see");
+        assertThat(location(alice.get("/"))).isEqualTo("/topics");
         assertThat(alice.get("/topics/payroll").statusCode()).isEqualTo(403);
         assertThat(alice.get("/topics/payroll").body())
                 .contains("flotilla acl create --user alice --operation DESCRIBE --topic payroll");
-        assertThat(alice.get("/").body()).contains("flotilla acl create --user alice --operation DESCRIBE --cluster");
+        assertThat(alice.get("/clients").body())
+                .contains("flotilla acl create --user alice --operation DESCRIBE --cluster");
         assertThat(alice.get("/topics/payroll/partitions/0").statusCode()).isEqualTo(403);
         assertThat(alice.submit("/topics/payroll/delete", "confirm=payroll").statusCode())
                 .isEqualTo(403);

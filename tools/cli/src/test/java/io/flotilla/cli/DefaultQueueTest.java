@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.TeamCluster.Run;
 import io.flotilla.client.Position;
-import io.flotilla.client.admin.Trim;
-import io.flotilla.client.topics.TopicDeletion;
+import io.flotilla.client.deletion.TopicDeletion;
+import io.flotilla.client.deletion.Trim;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.testing.Await;
 import io.flotilla.wire.message.DescribeTopicRulesRequest;

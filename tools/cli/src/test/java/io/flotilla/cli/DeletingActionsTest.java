@@ -93,11 +93,15 @@ class DeletingActionsTest {
     private record Run(int code, String out, String err) {}
 
     static Stream<Action> asking() {
-        String half = "deletes about 2 of 4 records";
+        String half = "about 2 of 4 records";
         String held = "topic alter @ -c retention.hold.groups=@ -c retention.ms=1d";
         String compacted = "topic alter @ -c cleanup.policy=compact -c min.compaction.lag.ms=9d";
         return Stream.of(
                 new Action("topic delete @", "Topic @ is deleted with about 4 records"),
+                new Action("topic delete @", "Group @ loses its offsets in topic @, where it has about 3 records"),
+                new Action("topic trim @ --before-offset 3", "Group @ loses about 2 records that it has not read"),
+                new Action("topic alter @ -c cleanup.policy=compact", "every record without a key in topic @"),
+                new Action("topic alter @ -c retention.ms=1d", "only whole segments"),
                 new Action("topic trim @ --before-time 1d", "24 h 0 min ago"),
                 new Action("topic trim @ --before-offset 2 --json", half),
                 new Action("topic trim @ --all", "CAUTION: The trim empties 1 partition of topic @"),
@@ -124,7 +128,7 @@ class DeletingActionsTest {
                         "topic alter @ -c remote.storage.enable=true"),
                 new Action("cluster config set log.retention.ms=1d", half + " in topic @"),
                 new Action("cluster config set log.retention.ms=1d --broker 1", half),
-                new Action("cluster config set log.retention.bytes=0", "deletes about 4 of 4 records"),
+                new Action("cluster config set log.retention.bytes=0", "expires about 4 of 4 records"),
                 new Action("cluster config set log.cleanup.policy=compact", "each key in topic @"),
                 new Action(
                         "cluster config set log.backup.enable=false",
@@ -168,9 +172,9 @@ class DeletingActionsTest {
     static Stream<Action> showing() {
         return Stream.of(
                 new Action("topic delete --regex @", "Topic @ is deleted"),
-                new Action("topic alter --regex @ -c retention.ms=1d", "deletes about 2 of 4 records"),
+                new Action("topic alter --regex @ -c retention.ms=1d", "expires about 2 of 4 records"),
                 new Action("group delete --regex @", "Group @ is deleted"),
-                new Action("apply DIR/shorter.yaml", "deletes about 2 of 4 records in topic @"),
+                new Action("apply DIR/shorter.yaml", "expires about 2 of 4 records in topic @"),
                 new Action(
                         "apply DIR/other.yaml --prune topics --scope @ --json",
                         "Topic @ is deleted with about 4 records"),
@@ -186,7 +190,7 @@ class DeletingActionsTest {
                 new Form("/topics/{topic}/trim", "records=time&before=2999-01-01", null, "in the future"),
                 new Form("/topics/{topic}/trim", "records=all", null, "The trim empties"),
                 new Form(
-                        "/topics/{topic}/settings", "name=retention.ms&value=1d", null, "deletes about 2 of 4 records"),
+                        "/topics/{topic}/settings", "name=retention.ms&value=1d", null, "expires about 2 of 4 records"),
                 new Form(
                         "/topics/{topic}/settings",
                         "name=cleanup.policy&value=compact",
@@ -383,7 +387,7 @@ class DeletingActionsTest {
         assertThat(unasked("cluster config set log.retention.ms=1d").err).isEmpty();
         ok("cluster config set log.retention.ms=30d --broker 1");
         assertThat(unasked("topic alter @ --delete-config retention.ms").err).isEmpty();
-        assertThat(unasked("cluster config set log.retention.ms=1h").err).doesNotContain("deletes");
+        assertThat(unasked("cluster config set log.retention.ms=1h").err).doesNotContain("expires");
     }
 
     @Test
@@ -393,6 +397,16 @@ class DeletingActionsTest {
         List<String> questions = new ArrayList<>();
         assertThat(atTerminal("topic delete @", questions, true).out).contains("Deleted topic " + name);
         assertThat(questions).singleElement().asString().contains("about 3 records");
+    }
+
+    @Test
+    void aTrimOfACompactedTopicFailsBeforeItPromisesAnything() {
+        ok("topic alter @ -c cleanup.policy=compact");
+
+        Run dryRun = script("topic trim @ --all --dry-run");
+
+        assertThat(dryRun.code).isOne();
+        assertThat(dryRun.err).contains("cleanup.policy must include delete").doesNotContain("The trim deletes");
     }
 
     @Test
@@ -415,7 +429,7 @@ class DeletingActionsTest {
         assertThat(browser.get(fill("/group/seek?id=@&to=time&zone=Asia/Tokyo&at=" + local))
                         .body())
                 .contains("Asia/Tokyo (UTC+09:00), 1 h 30 min ago", "skips about 2 records");
-        browser.submit(trim, fill("records=time&confirm=@&before=" + time));
+        browser.confirm(browser.submit(trim, "records=time&before=" + time), name);
         assertThat(script("topic delete @").err).contains("about 1 record.");
     }
 

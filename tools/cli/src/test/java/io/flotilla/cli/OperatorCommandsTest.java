@@ -7,12 +7,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.cli.ConsoleFixture.Visitor;
+import io.flotilla.cli.server.BrowserRelay;
+import io.flotilla.console.Console;
+import io.flotilla.console.ConsoleSettings;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
 import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +26,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +100,51 @@ class OperatorCommandsTest extends CommandFixture {
 
         brokers.get(1).shutdown();
         awaitHealth(4, "The cluster metadata has no leader", "No leader: 6 partitions");
+    }
+
+    @Test
+    void movesAndMaintenancePromiseNothingThatABrokersAbsenceRulesOut() throws IOException {
+        prints(0, "topic create single -p 3 -r 1", "single");
+        Await.until("broker 1 knows the topic", () -> brokers.get(0).image().topic("single") != null);
+        int lost = brokers.get(0).image().topic("single").targets().indexOf(List.of(3));
+        try (Console console = startConsole()) {
+            Visitor visitor = new Visitor(HttpClient.newHttpClient(), "http://127.0.0.1:" + console.port());
+            String move = "/topics/single/partitions/" + lost + "/move?to=2";
+            Await.until("the move can begin", () -> visitor.get(move).body().contains("stays available"));
+
+            brokers.get(2).shutdown();
+
+            Await.until("the move must wait", () -> visitor.get(move).body().contains("has no leader"));
+            assertThat(visitor.get(move).body()).doesNotContain("stays available");
+            Await.until(
+                    "the command warns",
+                    () -> run("partition move single-" + lost + " --to 2") == 0 && err().contains("has no leader"));
+
+            // A new leader knows nothing of the broker that is down.
+            prints(0, "broker maintenance 2 on", "Broker 2 is in maintenance", "keeps leading 1 partition that");
+            Await.until("a page calls the log of broker 3 unknown", () -> IntStream.range(0, 6)
+                    .mapToObj(partition -> visitor.get("/topics/orders/partitions/" + partition)
+                            .body())
+                    .anyMatch(page -> page.contains("its log is unknown") && !page.contains(" behind</span>")));
+            assertThat(visitor.get("/brokers/1/maintenance").body()).contains("moves no leader");
+        }
+    }
+
+    private Console startConsole() throws IOException {
+        BrokerConfig config = BrokerConfig.of(Map.of(
+                "node.id",
+                "1",
+                "log.dirs",
+                "/data",
+                "listeners",
+                "PLAINTEXT://" + addresses.get(0),
+                "console.listener",
+                "127.0.0.1:0"));
+        Broker broker = brokers.get(0);
+        return Console.start(
+                ConsoleSettings.of(config).orElseThrow(),
+                broker.memory(),
+                (browser, user) -> new BrowserRelay(broker, browser, user));
     }
 
     @Test

@@ -83,13 +83,13 @@ class TopicShorthandsTest {
         assertThat(output("topic alter aged --delete-config retention.mss")).doesNotContain("Reset");
         assertThat(err()).contains("there is no setting retention.mss; did you mean retention.ms?");
         assertThat(output("topic alter aged --delete-config retention.ms")).contains("Reset retention.ms");
-        assertThat(err()).contains("deletes about 2 of 4 records");
+        assertThat(err()).contains("expires about 2 of 4 records");
         output("topic alter aged -c retention.ms=1d -c cleanup.policy=compact");
-        assertThat(err()).contains("Compaction deletes").doesNotContain("Retention");
+        assertThat(err()).contains("Compaction deletes").doesNotContain("expire");
         output("topic alter aged --delete-config cleanup.policy");
-        assertThat(err()).contains("deletes about 3 of 4 records");
+        assertThat(err()).contains("expires about 3 of 4 records");
         output("topic alter aged -c retention.bytes=0");
-        assertThat(err()).contains("deletes about 4 of 4 records");
+        assertThat(err()).contains("expires about 4 of 4 records");
     }
 
     @Test

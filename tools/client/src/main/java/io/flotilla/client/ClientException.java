@@ -161,7 +161,8 @@ public final class ClientException extends RuntimeException {
     }
 
     public static ClientException noSuchPartition(String topic, int partition, int partitions) {
-        return fatal(topic + " has no partition " + partition + "; it has " + partitions + ", counted from 0");
+        return fatal(
+                "topic " + topic + " has no partition " + partition + "; it has " + partitions + ", counted from 0");
     }
 
     /**

@@ -13,7 +13,7 @@ import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.RetentionChange;
 import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.topics.TopicDeletion;
+import io.flotilla.client.deletion.TopicDeletion;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreateTopicsRequest;

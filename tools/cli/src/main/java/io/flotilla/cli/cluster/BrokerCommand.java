@@ -7,6 +7,7 @@ import io.flotilla.cli.output.Table;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Balancing;
 import io.flotilla.client.admin.DirectoryDrain;
+import io.flotilla.client.admin.LeaderHandover;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.BrokerState;
 import java.io.PrintWriter;
@@ -118,7 +119,10 @@ public final class BrokerCommand implements Runnable {
             if (on == wasOn) {
                 out().println("Broker " + id + (on ? " is already in maintenance." : " is not in maintenance."));
             } else if (on) {
-                out().println("Broker " + id + " is in maintenance; `flotilla broker list` shows its leaders leave.");
+                String outlook = LeaderHandover.of(client, id)
+                        .caution()
+                        .orElse("`flotilla broker list` shows its leaders leave.");
+                out().println("Broker " + id + " is in maintenance. " + outlook);
             } else {
                 out().println("Broker " + id + " is active again; its leaders will return.");
             }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
@@ -76,7 +77,9 @@ public final class MoveCommand implements Runnable {
                 new Reassignments(client).cancel(partition);
                 spec.commandLine().getOut().println("Cancelled the move of " + partition);
             } else {
+                Optional<String> obstacle = new Reassignments(client).obstacle(partition);
                 new Reassignments(client).start(Map.of(partition, brokers), resize);
+                obstacle.ifPresent(text -> spec.commandLine().getErr().println("warning: " + text));
                 spec.commandLine().getOut().println("Moving " + partition + " to brokers " + Listing.text(brokers));
             }
             if (wait) {

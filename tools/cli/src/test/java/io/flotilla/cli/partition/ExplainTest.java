@@ -97,6 +97,16 @@ class ExplainTest {
     }
 
     @Test
+    void aFollowerThatWasDownBeforeTheElectionIsNotBehindByTheWholeLog() {
+        now.with(1, leading(1, 3, 101, follower(2, ReplicationState.REPLICATE, 99), unreachableFollower(3, 0)))
+                .with(2, open(3, 1, 99))
+                .unreachable(3);
+        assertThat(explanation(now, now).replicas())
+                .extracting(Explanation.Row::behind)
+                .containsExactly(-1L, 2L, -1L);
+    }
+
+    @Test
     void theLeadersDiskIsFull() throws IOException {
         now.with(
                         1,

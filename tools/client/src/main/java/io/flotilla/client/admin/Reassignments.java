@@ -4,6 +4,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,18 @@ public final class Reassignments {
      */
     public void start(Map<TopicPartition, List<Integer>> targets, boolean resize) {
         alter(targets.keySet(), targets::get, resize, "moving ");
+    }
+
+    /** Returns a sentence that says why a move of the partition cannot begin now; empty if it can. */
+    public Optional<String> obstacle(TopicPartition partition) {
+        boolean leaderless = new Topics(client)
+                .describe(partition.topic()).partitions().stream()
+                        .anyMatch(each -> each.partitionIndex() == partition.partition() && each.leaderId() < 0);
+        return leaderless
+                ? Optional.of(
+                        "Partition " + partition
+                                + " has no leader, so it is unavailable and nothing can be copied. The move waits until a majority of its present replicas is back.")
+                : Optional.empty();
     }
 
     /** Returns a moving partition to the brokers that it had. */

@@ -89,6 +89,10 @@ public record RetentionChange(Map<String, String> before, Map<String, String> af
         if (compacts && (adds("compact") || lowers(COMPACTION_LAG_MS) || switchesOff(PAUSED))) {
             losses.add("Compaction deletes all but the newest record of each key in topic " + topic + ".");
         }
+        if (adds("compact")) {
+            losses.add("Compaction deletes every record without a key in topic " + topic
+                    + ", and brokers refuse new ones.");
+        }
         if (compacts && lowers(TOMBSTONES_MS)) {
             losses.add("Compaction deletes tombstones sooner in topic " + topic + ", so slow readers may miss them.");
         }

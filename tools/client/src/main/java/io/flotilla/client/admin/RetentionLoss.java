@@ -32,8 +32,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Predicts what a change of topics' or brokers' settings deletes at once. It is an estimate: it counts offsets, takes records to be of
- * equal size, and ignores holds and that brokers delete whole segments. It waits for no leader, because a shorter retention is also the
+ * Predicts what a change of topics' or brokers' settings expires or deletes. It is an estimate: it counts offsets, takes records to be of
+ * equal size, and ignores holds. It waits for no leader, because a shorter retention is also the
  * remedy for full disks. For one thread.
  */
 @NullMarked
@@ -174,8 +174,8 @@ public final class RetentionLoss {
             return others;
         }
         String loss = count.expired == 0
-                ? "Retention may delete records in topic " + count.topic + "."
-                : "Retention deletes about %s of %s records in topic %s."
+                ? "The change may expire records in topic " + count.topic + "."
+                : "The change expires about %s of %s records in topic %s."
                         .formatted(Amounts.number(count.expired), Amounts.number(count.total), count.topic);
         Preview preview = Preview.of(
                 Loss.Kind.EXPIRED_RECORDS,
@@ -184,6 +184,9 @@ public final class RetentionLoss {
                         : loss + " " + Amounts.count(count.uncounted, "partition") + " could not be counted.");
         if (count.expired == count.total && count.uncounted == 0) {
             preview = preview.withAlarm("The change empties at least one topic.");
+        } else {
+            preview = preview.withNote(
+                    "Brokers delete only whole segments, so an expired record stays readable until the rest of its segment has expired too. To delete records now, trim the topic.");
         }
         if (limits.ms() < clock.millis()) {
             preview = preview.withNote("Records expire if they are older than "

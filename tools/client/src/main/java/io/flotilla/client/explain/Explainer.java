@@ -167,7 +167,11 @@ public final class Explainer {
             Replica replica = now.replicas().get(broker);
             Follower follower = now.follower(broker);
             long match = follower == null ? -1 : follower.matchIndex();
-            long behind = follower == null ? -1 : now.authority().lastIndex() - match;
+            // Each leader starts counting at 0, so 0 says nothing about the follower's log.
+            long synced = match > 0 ? match : replica == null ? -1 : replica.syncedIndex();
+            long behind = follower == null || synced < 0
+                    ? -1
+                    : Math.max(0, now.authority().lastIndex() - synced);
             rows.add(
                     replica == null
                             ? new Row(broker, "no answer", -1, -1, -1, -1, match, behind, silentMs(broker))

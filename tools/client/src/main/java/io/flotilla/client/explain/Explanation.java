@@ -61,7 +61,7 @@ public record Explanation(
      * @param syncedIndex the last index on its disk
      * @param commitIndex the commit index it knows
      * @param matchIndex the last index that the leader counts it for
-     * @param behind entries of the leader's log it does not have on its disk, as far as the leader knows
+     * @param behind entries of the leader's log it does not have on its disk, as far as the leader or the replica tells
      * @param silentMs since the leader, or whoever else answers, knew it to be alive
      */
     public record Row(

@@ -3,6 +3,7 @@ package io.flotilla.client.groups;
 import io.flotilla.client.TopicPartition;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,14 @@ public record Group(
     /** A group that does not exist yet. A {@link Seek} creates it. */
     public static Group empty(String id, GroupType type) {
         return new Group(id, type, "Empty", "", List.of(), List.of());
+    }
+
+    /** Returns this group without its progress in other topics. */
+    Group in(Set<String> topics) {
+        List<Progress> kept = partitions.stream()
+                .filter(progress -> topics.contains(progress.partition().topic()))
+                .toList();
+        return new Group(id, type, state, protocol, members, kept);
     }
 
     /** Whether its members read partitions, unlike the workers of Kafka Connect. */

@@ -167,6 +167,27 @@ public final class Groups {
                 all.isComplete() && described.size() >= all.items().size());
     }
 
+    /**
+     * The groups that read some topics, each with its partitions in those topics alone.
+     *
+     * @param sawAll whether every coordinator answered, and every group that they listed could be described
+     */
+    public record Progresses(List<Group> groups, boolean sawAll) {}
+
+    /** Finds the available groups that read any of the topics, ordered by id. */
+    public Progresses progressIn(List<MetadataResponse.Topic> topics) {
+        Set<String> names = topics.stream().map(MetadataResponse.Topic::name).collect(Collectors.toSet());
+        Partial<Listed> all = listAvailable();
+        GroupInspector inspector =
+                topics.size() == 1 ? new GroupInspector(client, topics.get(0)) : new GroupInspector(client);
+        List<Group> described = inspect(inspector, all.items(), this::addAvailable, group -> group.in(names));
+        return new Progresses(
+                described.stream()
+                        .filter(group -> !group.partitions().isEmpty())
+                        .toList(),
+                all.isComplete() && described.size() >= all.items().size());
+    }
+
     /** Whether brokers list every group to this user. Asking leaves no denial in the audit log. */
     public boolean listsAll() {
         DescribeClusterRequest request = DescribeClusterRequest.builder()

@@ -37,20 +37,24 @@ public final class OffsetLoss {
         }
     }
 
-    /** Harmless for a group without offsets, and for one with members, which brokers refuse to delete. */
+    /**
+     * Harmless for a group that reads no partitions, and for one with members, which brokers refuse to delete. Brokers silently leave
+     * out the offsets in topics that the user may not describe, so a group that shows none may still lose some.
+     */
     public static Preview ofDeletion(Group group) {
         long offsets = group.partitions().stream()
                 .filter(progress -> progress.offset() != null)
                 .count();
-        if (offsets == 0 || !group.members().isEmpty()) {
+        if (!group.members().isEmpty() || (offsets == 0 && !group.readsPartitions())) {
             return Preview.HARMLESS;
         }
         Long lag = group.lag();
-        return deletion("Group %s is deleted with its offsets in %s%s."
-                .formatted(
-                        group.id(),
-                        Amounts.count(offsets, "partition"),
-                        lag == null ? "" : ", where it has " + Preview.records(lag) + " left to read"));
+        String visible = offsets == 0
+                ? "none"
+                : "offsets in " + Amounts.count(offsets, "partition")
+                        + (lag == null ? "" : ", and " + Preview.records(lag) + " left to read");
+        return deletion("Group %s is deleted with its offsets in all topics. In those that you may describe, it has %s."
+                .formatted(group.id(), visible));
     }
 
     private static Preview deletion(String loss) {

@@ -29,7 +29,7 @@ public record Preview(List<String> alarms, List<Loss> losses, List<String> notes
     /** One thing that goes. Logic reads the kind, and people the sentence. */
     public record Loss(Kind kind, String sentence) {
         public enum Kind {
-            /** Retention deletes records as soon as the change applies, or may where they could not be counted. */
+            /** Records expire as soon as the change applies, or may where they could not be counted. */
             EXPIRED_RECORDS,
             /** A group moves past records that it has not read, or may not have. */
             UNREAD_RECORDS,

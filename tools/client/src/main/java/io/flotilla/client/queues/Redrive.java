@@ -4,8 +4,8 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
-import io.flotilla.client.admin.Trim;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.deletion.Trim;
 import io.flotilla.client.queues.RedriveCounts.Outcome;
 import io.flotilla.client.records.KeySample;
 import io.flotilla.client.records.NewRecord;
@@ -340,7 +340,8 @@ public final class Redrive implements AutoCloseable {
 
     private RedriveTarget checkedTarget(String topic) {
         if (queue.topics().contains(topic)) {
-            throw ClientException.fatal(topic + " is the dead-letter topic itself; choose a topic that workers read");
+            throw ClientException.fatal(
+                    "topic " + topic + " is the dead-letter topic itself; choose a topic that workers read");
         }
         if (!exists(topic)) {
             throw ClientException.fatal(

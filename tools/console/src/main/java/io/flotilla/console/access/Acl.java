@@ -58,14 +58,14 @@ public record Acl(
 
     /** Reads the form, which names one ACL for each operation. */
     static List<Acl> enteredIn(Visit visit) {
-        String user = visit.text("principal").strip();
+        String user = visit.name("principal");
         ResourceType type = constant(ResourceType.class, "type", visit.text("type"));
         boolean cluster = type == ResourceType.CLUSTER;
-        String name = cluster ? ResourceType.CLUSTER_NAME : visit.text("name").strip();
+        String name = cluster ? ResourceType.CLUSTER_NAME : visit.name("name");
         if (user.isEmpty() || name.isEmpty() || visit.texts("operation").isEmpty()) {
             throw Refusal.badInput("An ACL needs a user, the name of a resource and at least one operation.");
         }
-        String host = visit.text("host").strip();
+        String host = visit.name("host");
         return visit.texts("operation").stream()
                 .map(operation -> new Acl(
                         user.startsWith("User:") || user.startsWith("Group:") ? user : "User:" + user,

@@ -48,10 +48,14 @@ public final class AclPages {
     }
 
     private static List<Acl> list(Visit visit) {
-        String search = visit.text("q").strip();
+        String search = visit.name("q");
+        String user = visit.text("user");
         return new Acls(visit.client())
                 .list(Acl.ALL).stream()
                         .map(Acl::of)
+                        .filter(acl -> user.isEmpty()
+                                || acl.principal().equals("User:" + user)
+                                || acl.principal().equals("User:*"))
                         .filter(acl ->
                                 acl.principal().contains(search) || acl.name().contains(search))
                         .sorted(Comparator.comparing(Acl::principal)

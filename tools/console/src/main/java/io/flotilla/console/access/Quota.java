@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -20,11 +21,20 @@ import java.util.stream.Collectors;
 public record Quota(List<Entity> entity, String key) {
     static final List<String> TYPES = List.of("user", "client-id", "ip");
 
-    /** Reads the form, or a {@link #query}. */
-    static Quota of(Visit visit) {
+    /** Reads the form. */
+    static Quota enteredIn(Visit visit) {
+        return read(visit, visit::name);
+    }
+
+    /** Reads a {@link #query}. */
+    static Quota linkedBy(Visit visit) {
+        return read(visit, visit::text);
+    }
+
+    private static Quota read(Visit visit, UnaryOperator<String> field) {
         List<Entity> entity = new ArrayList<>();
         for (String type : TYPES) {
-            String name = visit.text(type);
+            String name = field.apply(type);
             boolean isDefault = visit.texts("default").contains(type);
             if (isDefault && !name.isEmpty()) {
                 throw Refusal.badInput("Name one " + words(type) + " or tick its default, not both.");

@@ -50,7 +50,7 @@ public final class QuotaPages {
     }
 
     private static Response set(Visit visit) {
-        Quota quota = Quota.of(visit);
+        Quota quota = Quota.enteredIn(visit);
         double value = limit(visit.text("limit").strip());
         new Quotas(visit.client()).alter(quota.entity(), List.of(new Op(quota.key(), value, false)));
         return visit.done("/quotas", "Set %s to %s for %s.".formatted(quota.key(), quota.limit(value), quota.whom()));
@@ -65,14 +65,14 @@ public final class QuotaPages {
     }
 
     private static Response confirm(Visit visit) {
-        Quota quota = Quota.of(visit);
+        Quota quota = Quota.linkedBy(visit);
         String effect = "These clients fall back to a more general quota, or run without this limit.";
         return visit.page(
                 "access/delete", new Deletion("quota", quota.key() + " for " + quota.whom(), effect, quota.name()));
     }
 
     private static Response delete(Visit visit) {
-        Quota quota = Quota.of(visit);
+        Quota quota = Quota.linkedBy(visit);
         visit.requireConfirmation(quota.name());
         new Quotas(visit.client()).alter(quota.entity(), List.of(new Op(quota.key(), 0, true)));
         return visit.done("/quotas", "Deleted " + quota.key() + " for " + quota.whom() + ".");

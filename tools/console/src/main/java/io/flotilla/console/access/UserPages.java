@@ -40,7 +40,7 @@ public final class UserPages {
     }
 
     private static Response create(Visit visit) {
-        String name = visit.text("name").strip();
+        String name = visit.name("name");
         String password = visit.text("password");
         if (name.isEmpty() || password.isEmpty()) {
             throw Refusal.badInput("A user needs a name and a password.");

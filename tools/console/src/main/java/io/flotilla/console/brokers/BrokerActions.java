@@ -4,6 +4,7 @@ import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Balancing;
 import io.flotilla.client.admin.ClusterInspector;
+import io.flotilla.client.admin.LeaderHandover;
 import io.flotilla.client.health.StopCheck;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Links;
@@ -17,7 +18,7 @@ public final class BrokerActions {
     private BrokerActions() {}
 
     /** The preview of maintenance, which usually comes before a stop. */
-    public record Maintenance(Balancing.Broker broker, StopCheck stop) {}
+    public record Maintenance(Balancing.Broker broker, LeaderHandover handover, StopCheck stop) {}
 
     /**
      * The preview of a decommission.
@@ -43,7 +44,8 @@ public final class BrokerActions {
     private static Response previewMaintenance(Visit visit) {
         Balancing.Broker broker = broker(visit);
         StopCheck stop = StopCheck.of(ClusterInspector.inspectBriefly(visit.client()), broker.id());
-        return visit.page("brokers/maintenance", new Maintenance(broker, stop));
+        return visit.page(
+                "brokers/maintenance", new Maintenance(broker, LeaderHandover.of(visit.client(), broker.id()), stop));
     }
 
     private static Response maintenance(Visit visit) {

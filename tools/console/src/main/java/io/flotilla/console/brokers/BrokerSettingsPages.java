@@ -95,7 +95,7 @@ public final class BrokerSettingsPages {
 
     private static Response setLevel(Visit visit) {
         int id = BrokerPages.id(visit);
-        String logger = visit.text("logger").strip();
+        String logger = visit.name("logger");
         String level = visit.text("level");
         boolean inherit = level.equals("parent");
         new BrokerConfigs(visit.client()).setLogLevel(id, logger, inherit ? null : level);

@@ -126,7 +126,7 @@ public final class DeadLettersPage {
     }
 
     private Result redrive(Visit visit, boolean dryRun, Duration limit) {
-        String to = visit.text("to").strip();
+        String to = visit.name("to");
         Redrive.Options options = new Redrive.Options(
                 to.isEmpty() ? null : to,
                 Partitioning.JAVA,

@@ -3,6 +3,7 @@ package io.flotilla.console.groups;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.OffsetDeletion;
 import io.flotilla.console.web.Links;
@@ -21,11 +22,17 @@ public final class DeleteOffsetsForm {
         router.post("/group/delete-offsets", DeleteOffsetsForm::delete);
     }
 
-    /** The topics whose offsets the group's page offers to delete. */
+    /** The topics whose offsets the group's page offers to delete. During a pause or a rebalance, members lack the partitions that they read. */
     public static List<String> topics(Visit visit, Group group) {
-        return !visit.readOnly() && visit.may().onGroup(Operation.DELETE, group.id())
-                ? OffsetDeletion.unreadTopics(group)
-                : List.of();
+        boolean awaitsPartitions = !group.members().isEmpty()
+                && (!group.state().equals("Stable")
+                        || group.members().stream()
+                                .allMatch(member -> member.assignment().isEmpty()));
+        if (awaitsPartitions || visit.readOnly() || !visit.may().onGroup(Operation.DELETE, group.id())) {
+            return List.of();
+        }
+        List<String> unread = OffsetDeletion.unreadTopics(group);
+        return unread.isEmpty() || new GroupPause(visit.client(), group.id()).isInForce() ? List.of() : unread;
     }
 
     private static OffsetDeletion plan(Visit visit) {

@@ -1,6 +1,7 @@
 package io.flotilla.console.groups;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.groups.Group;
@@ -51,6 +52,22 @@ public final class SeekForm {
         }
     }
 
+    /** Whether the user may move the group in at least one of its topics, or in any topic if it has none yet. */
+    public static boolean isOffered(Visit visit, Group group) {
+        return group.readsPartitions()
+                && visit.may().onGroup(Operation.READ, group.id())
+                && (group.topics().isEmpty()
+                        ? visit.may().onAnyTopic(Operation.READ)
+                        : !topics(visit, group).isEmpty());
+    }
+
+    /** The group's topics in which the user may move it. */
+    public static List<String> topics(Visit visit, Group group) {
+        return group.topics().stream()
+                .filter(topic -> visit.may().onReportedTopic(Operation.READ, topic))
+                .toList();
+    }
+
     static void addTo(Router router) {
         router.get("/group/seek", SeekForm::form);
         router.post("/group/seek", SeekForm::apply);
@@ -88,11 +105,14 @@ public final class SeekForm {
     }
 
     private static Seek plan(Visit visit, Group group, Position to) {
-        return Seek.plan(visit.client(), group, partitions(visit, group), to);
+        List<TopicPartition> partitions = partitions(visit, group);
+        partitions.stream().map(TopicPartition::topic).distinct().forEach(topic -> visit.may()
+                .requireOnTopic(Operation.READ, topic));
+        return Seek.plan(visit.client(), group, partitions, to);
     }
 
     private static List<TopicPartition> partitions(Visit visit, Group group) {
-        String topic = visit.text("topic").strip();
+        String topic = visit.name("topic");
         if (!topic.isEmpty()) {
             List<TopicPartition> all = new Topics(visit.client()).partitions(topic, List.of());
             return Positions.partitions(visit, all.size()).stream()

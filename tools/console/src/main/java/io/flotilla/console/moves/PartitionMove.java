@@ -45,8 +45,9 @@ public final class PartitionMove {
      * What a move would change. The lists hold broker ids.
      *
      * @param down those of the target that are down
+     * @param obstacle why the move cannot begin now; empty if it can
      */
-    public record Preview(List<Integer> current, List<Integer> target, List<Integer> down) {
+    public record Preview(List<Integer> current, List<Integer> target, List<Integer> down, String obstacle) {
         public List<Integer> adding() {
             return without(target, current);
         }
@@ -71,11 +72,13 @@ public final class PartitionMove {
                 .inProgress(List.of(name)).stream().findFirst().orElse(null);
         Attempt<Preview> preview = visit.text("to").isBlank()
                 ? null
-                : Attempt.of(() -> preview(partition.replicas(), target(visit), brokers));
+                : Attempt.of(() -> preview(visit, name, partition.replicas(), brokers));
         return visit.page("moves/partition", new Model(name, partition, brokers, moving, preview));
     }
 
-    private static Preview preview(List<Integer> current, List<Integer> target, List<Balancing.Broker> brokers) {
+    private static Preview preview(
+            Visit visit, TopicPartition name, List<Integer> current, List<Balancing.Broker> brokers) {
+        List<Integer> target = target(visit);
         List<Integer> known = brokers.stream().map(Balancing.Broker::id).toList();
         List<Integer> unknown = without(target, known);
         if (!unknown.isEmpty()) {
@@ -86,7 +89,11 @@ public final class PartitionMove {
                 .filter(Balancing.Broker::alive)
                 .map(Balancing.Broker::id)
                 .toList();
-        return new Preview(current, target, without(target, up));
+        return new Preview(
+                current,
+                target,
+                without(target, up),
+                new Reassignments(visit.client()).obstacle(name).orElse(""));
     }
 
     private static Response start(Visit visit) {

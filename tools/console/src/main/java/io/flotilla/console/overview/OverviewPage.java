@@ -30,8 +30,8 @@ public final class OverviewPage {
         Part<ClusterSummary> cluster =
                 visit.may().loadWithCluster(Operation.DESCRIBE, () -> ClusterSummary.load(visit));
         if (cluster.denied()) {
-            // Asking again would only add to the audit log.
-            return visit.page("overview/denied", cluster);
+            // A login leads here, so a team's user starts with the team's topics.
+            return Response.redirect("/topics");
         }
         TrafficHistory history = visit.memory().keep("traffic", TrafficHistory.class, TrafficHistory::new);
         Part<String> traffic = Part.load(() -> {

@@ -112,7 +112,7 @@ public final class RepublishForm {
     }
 
     private static Response republish(Visit visit, RegistryAccess registry) {
-        String topic = visit.text("to").strip();
+        String topic = visit.name("to");
         if (topic.isEmpty()) {
             throw Refusal.badInput("Name the topic to write to.");
         }

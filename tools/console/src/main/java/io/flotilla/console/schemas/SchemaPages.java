@@ -153,7 +153,7 @@ public final class SchemaPages {
     }
 
     private static Response check(Visit visit, RegistryClient registry) {
-        String subject = subject(visit);
+        String subject = enteredSubject(visit);
         SchemaText schema = typed(visit);
         RegistryClient.Verdict verdict = registry.check(subject, schema, false);
         Diff diff = newest(registry, subject).map(old -> diff(old, schema)).orElse(null);
@@ -161,7 +161,7 @@ public final class SchemaPages {
     }
 
     private static Response register(Visit visit, RegistryClient registry) {
-        String subject = subject(visit);
+        String subject = enteredSubject(visit);
         SchemaVersion version = registry.register(subject, typed(visit), false);
         return visit.done(
                 link(subject, version.version()),
@@ -173,11 +173,19 @@ public final class SchemaPages {
                 () -> registry.version(subject, RegistryClient.LATEST).schema());
     }
 
+    private static String enteredSubject(Visit visit) {
+        return required(visit.name("subject"));
+    }
+
     private static String subject(Visit visit) {
-        if (visit.text("subject").isBlank()) {
+        return required(visit.text("subject"));
+    }
+
+    private static String required(String subject) {
+        if (subject.isBlank()) {
             throw Refusal.badInput("Enter a subject, such as orders-value.");
         }
-        return visit.text("subject");
+        return subject;
     }
 
     private static SchemaText typed(Visit visit) {

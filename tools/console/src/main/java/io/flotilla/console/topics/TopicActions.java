@@ -2,11 +2,12 @@ package io.flotilla.console.topics;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.TopicChange;
-import io.flotilla.client.admin.Trim;
+import io.flotilla.client.deletion.TopicDeletion;
+import io.flotilla.client.deletion.Trim;
 import io.flotilla.client.preview.Preview;
-import io.flotilla.client.topics.TopicDeletion;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
@@ -15,11 +16,17 @@ import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.message.MetadataResponse;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Adds partitions to a topic, trims it and deletes it. */
 public final class TopicActions {
+    private static final Pattern NEW_START = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
+
     private TopicActions() {}
 
     /** What the page shows. */
@@ -72,23 +79,48 @@ public final class TopicActions {
                 .mapToObj(Math::toIntExact)
                 .toList();
         Position before = position(visit);
-        Trim trim = Trim.plan(visit.client(), new Topics(visit.client()).partitions(topic, only), before);
-        if (visit.text("confirm").isEmpty()) {
+        Trim planned = Trim.plan(visit.client(), new Topics(visit.client()).partitions(topic, only), before);
+        String topicId = describe(visit).topicId().toString();
+        // A topic of the same name that was created after the preview needs its own.
+        if (visit.text("confirm").isEmpty() || !visit.text("topic-id").equals(topicId)) {
             Map<String, String> fields = Map.of(
                     "records", visit.text("records"),
                     "before", Positions.fixed(before, visit.text("before")),
-                    "partition", visit.text("partition"));
-            Preview preview = trim.preview(Positions.clock(visit));
+                    "partition", visit.text("partition"),
+                    "topic-id", topicId,
+                    "previewed", newStarts(planned));
+            Preview preview =
+                    planned.preview(Positions.clock(visit)).withNote("Records that arrive after this preview stay.");
             return visit.page(
                     "topics/question",
                     new Question(topic, "Trim this topic?", "Delete records", "/manage", preview, fields));
         }
         visit.requireConfirmation(topic);
+        Trim trim = planned.limitedTo(newStarts(topic, visit.text("previewed")));
         trim.apply();
         long offsets = trim.steps().stream()
                 .mapToLong(step -> step.newStart() - step.start())
                 .sum();
         return visit.done(Links.topic(topic), "Deleted the records of " + Formats.count(offsets, "offset") + ".");
+    }
+
+    /** Writes a text such as {@code 0:120,1:98}. */
+    private static String newStarts(Trim trim) {
+        return trim.steps().stream()
+                .map(step -> step.partition().partition() + ":" + step.newStart())
+                .collect(Collectors.joining(","));
+    }
+
+    private static Map<TopicPartition, Long> newStarts(String topic, String text) {
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        for (String pair : text.split(",", -1)) {
+            Matcher start = NEW_START.matcher(pair);
+            if (!start.matches()) {
+                throw Refusal.badInput("Nothing was deleted, because the form is incomplete. Preview the trim again.");
+            }
+            starts.put(new TopicPartition(topic, Integer.parseInt(start.group(1))), Long.parseLong(start.group(2)));
+        }
+        return starts;
     }
 
     private static Position position(Visit visit) {

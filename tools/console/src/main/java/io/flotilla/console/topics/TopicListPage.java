@@ -178,7 +178,7 @@ public final class TopicListPage {
     }
 
     private static Response create(Visit visit) {
-        String name = visit.text("name").strip();
+        String name = visit.name("name");
         Map<String, String> settings = settings(visit.text("settings"));
         CreateTopicsResponse.Topic created = new Topics(visit.client())
                 .create(

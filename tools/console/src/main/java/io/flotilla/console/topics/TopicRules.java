@@ -3,6 +3,7 @@ package io.flotilla.console.topics;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Configs;
+import io.flotilla.client.deletion.Trim;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Part;
@@ -93,6 +94,11 @@ public record TopicRules(Map<String, String> settings) {
     /** Whether the brokers refuse to delete or trim the topic. */
     public boolean isProtected() {
         return Boolean.parseBoolean(settings.get(PROTECTED));
+    }
+
+    /** Whether the brokers refuse to trim the topic because of its policy. */
+    public boolean isOnlyCompacted() {
+        return Trim.isOnlyCompacted(policy());
     }
 
     private long number(String name) {

@@ -105,7 +105,7 @@ public final class TopicSettingsPage {
                 Map<String, String> fields = Map.of("name", name, "value", value, "reset", visit.text("reset"));
                 return visit.page(
                         "topics/question",
-                        new Question(topic, title, "Save and delete records", "/settings", preview, fields));
+                        new Question(topic, title, "Change the setting", "/settings", preview, fields));
             }
         } else {
             visit.requireConfirmation(topic);

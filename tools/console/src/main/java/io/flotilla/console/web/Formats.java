@@ -6,12 +6,14 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Writes figures for people. Null, which means unknown, becomes a dash. */
 public final class Formats {
     private static final String UNKNOWN = "–";
+    private static final Pattern PLAIN_WORD = Pattern.compile("[a-z']+[,:;.]?( |$)");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -47,11 +49,13 @@ public final class Formats {
         return items.isEmpty() ? UNKNOWN : items.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
-    /** Gives a message a capital and a full stop. */
+    /** Gives a message a full stop, and a capital unless it begins with a name such as {@code orders-0} or {@code retention.ms}. */
     public static String sentence(String text) {
         if (text.isEmpty()) {
             return text;
         }
-        return Character.toUpperCase(text.charAt(0)) + text.substring(1) + (text.endsWith(".") ? "" : ".");
+        String capitalized =
+                PLAIN_WORD.matcher(text).lookingAt() ? Character.toUpperCase(text.charAt(0)) + text.substring(1) : text;
+        return capitalized + (text.endsWith(".") ? "" : ".");
     }
 }

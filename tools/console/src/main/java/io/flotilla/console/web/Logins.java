@@ -93,7 +93,7 @@ final class Logins {
     }
 
     private Session withPassword(Visit visit) {
-        String user = visit.text("user");
+        String user = visit.name("user");
         String password = visit.text("password");
         if (user.isEmpty() || password.isEmpty() || Math.max(user.length(), password.length()) > MAX_CREDENTIAL_CHARS) {
             throw Refusal.badInput("Enter a user name and a password, each of at most 1,024 characters.");

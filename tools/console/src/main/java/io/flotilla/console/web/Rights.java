@@ -67,6 +67,12 @@ public final class Rights {
         return all == null || allows(all.getOrDefault(topic, 0), operation);
     }
 
+    /** Like {@link #onListedTopic}, for a topic that a broker has just named to the user. One newer than the list counts as allowed. */
+    public boolean onReportedTopic(Operation operation, String topic) {
+        Map<String, Integer> all = allTopics();
+        return all == null || allows(all.getOrDefault(topic, UNKNOWN), operation);
+    }
+
     /** Whether the user has the right on at least one existing topic. */
     public boolean onAnyTopic(Operation operation) {
         Map<String, Integer> all = allTopics();

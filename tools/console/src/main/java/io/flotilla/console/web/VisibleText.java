@@ -14,6 +14,23 @@ public final class VisibleText {
 
     private VisibleText() {}
 
+    /** Removes white space of any kind, and invisible characters, from both ends. */
+    static String strip(String text) {
+        int start = 0;
+        int end = text.length();
+        while (start < end && isPadding(text.charAt(start))) {
+            start++;
+        }
+        while (start < end && isPadding(text.charAt(end - 1))) {
+            end--;
+        }
+        return text.substring(start, end);
+    }
+
+    private static boolean isPadding(char c) {
+        return Character.isWhitespace(c) || Character.isSpaceChar(c) || Character.getType(c) == Character.FORMAT;
+    }
+
     public static String of(String text) {
         StringBuilder visible = new StringBuilder();
         split(text, (piece, replaced) -> visible.append(piece));

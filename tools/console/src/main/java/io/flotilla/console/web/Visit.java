@@ -152,6 +152,14 @@ public final class Visit implements AutoCloseable {
         return variables.getOrDefault(name, values.isEmpty() ? "" : values.get(0));
     }
 
+    /**
+     * Returns a name that the user typed or pasted, without the spaces and invisible characters around it. A link to something that
+     * exists names it exactly, so read that with {@link #text}.
+     */
+    public String name(String field) {
+        return VisibleText.strip(text(field));
+    }
+
     /** Returns all values of a field that repeats, such as a set of checkboxes. */
     public List<String> texts(String name) {
         return parameters.getOrDefault(name, List.of());

@@ -1,10 +1,11 @@
-package io.flotilla.client.admin;
+package io.flotilla.client.deletion;
 
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.FailedJobs;
@@ -17,14 +18,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.NullMarked;
 
 /** The deletion of partitions' oldest records: planned, but not yet done. Failures are {@link ClientException}s. For one thread. */
-@NullMarked
 public final class Trim {
+    private static final String POLICY = "cleanup.policy";
+    private static final String PROTECTION = "deletion.protection";
+
     private final KafkaClient client;
     private final Position before;
     private final SortedMap<TopicPartition, Step> steps = new TreeMap<>();
@@ -55,8 +58,28 @@ public final class Trim {
         return List.copyOf(steps.values());
     }
 
-    /** Says what the trim deletes, with its time in the clock's zone. */
+    /**
+     * Returns this trim without the records that an earlier preview did not count.
+     *
+     * @param previewed the new start of each partition in that preview; the others keep all their records
+     */
+    public Trim limitedTo(Map<TopicPartition, Long> previewed) {
+        Trim limited = new Trim(client, before);
+        steps.forEach((partition, step) -> {
+            long newStart = Math.min(step.newStart(), previewed.getOrDefault(partition, 0L));
+            limited.steps.put(partition, new Step(partition, step.start(), Math.max(step.start(), newStart)));
+        });
+        return limited;
+    }
+
+    /** Says what the trim deletes, with its time in the clock's zone. Fails if the topic's settings forbid a trim. */
     public Preview preview(Clock clock) {
+        String topic = steps.firstKey().topic();
+        Map<String, String> settings = settings(topic);
+        Optional<String> obstacle = obstacle(topic, settings);
+        if (obstacle.isPresent()) {
+            throw ClientException.of(ErrorCode.POLICY_VIOLATION, "trimming topic " + topic, obstacle.get());
+        }
         Map<TopicPartition, Long> ends = new Offsets(client).at(steps.keySet(), new Position.End());
         long deleted = 0;
         long total = 0;
@@ -67,12 +90,16 @@ public final class Trim {
         if (deleted == 0) {
             return Preview.HARMLESS.withTime(before, clock);
         }
-        String where = Amounts.count(steps.size(), "partition") + " of topic "
-                + steps.firstKey().topic();
+        String where = Amounts.count(steps.size(), "partition") + " of topic " + topic;
         Preview preview = Preview.of("The trim deletes about %s of %s records in %s."
                         .formatted(Amounts.number(deleted), Amounts.number(total), where))
-                .withTime(before, clock);
-        for (FailedJobs jobs : FailedJobs.of(client, Set.of(steps.firstKey().topic()))) {
+                .withTime(before, clock)
+                .and(ReaderLoss.ofTrim(client, topic, steps));
+        if (settings.isEmpty()) {
+            preview = preview.withNote("The topic's settings could not be read. "
+                    + "Brokers refuse the trim if the topic is protected or only compacted.");
+        }
+        for (FailedJobs jobs : FailedJobs.of(client, Set.of(topic))) {
             preview = preview.withNote(jobs.describe() + ". The trim leaves their copies in "
                     + jobs.topic().name() + ".");
         }
@@ -109,17 +136,38 @@ public final class Trim {
 
     /** The response has no message, and one code for both causes. */
     private String whyForbidden(String topic) {
-        String compacted = "the topic's cleanup.policy must include delete";
-        String lift = "`flotilla topic alter " + topic + " -c deletion.protection=false` lifts the protection";
+        return obstacle(topic, settings(topic))
+                .orElse(
+                        "the topic's cleanup.policy must include delete, and the topic must not be protected against deletion; "
+                                + howToUnprotect(topic));
+    }
+
+    /** Empty if the user may not read them, or no broker answers. */
+    private Map<String, String> settings(String topic) {
         try {
-            boolean isProtected = new Configs(client)
-                    .describe(Configs.Resource.TOPIC, topic).stream()
-                            .anyMatch(setting -> setting.name().equals("deletion.protection")
-                                    && Boolean.parseBoolean(
-                                            String.valueOf(setting.value()).trim()));
-            return isProtected ? "the topic is protected against deletion; " + lift : compacted;
+            return new Configs(client)
+                    .ofTopics(List.of(topic), List.of(POLICY, PROTECTION))
+                    .getOrDefault(topic, Map.of());
         } catch (ClientException e) {
-            return compacted + ", and the topic must not be protected against deletion; " + lift;
+            return Map.of();
         }
+    }
+
+    private static Optional<String> obstacle(String topic, Map<String, String> settings) {
+        if (Boolean.parseBoolean(settings.getOrDefault(PROTECTION, "").strip())) {
+            return Optional.of("the topic is protected against deletion; " + howToUnprotect(topic));
+        }
+        return isOnlyCompacted(settings.getOrDefault(POLICY, ""))
+                ? Optional.of("the topic's cleanup.policy must include delete")
+                : Optional.empty();
+    }
+
+    /** Whether brokers refuse to trim a topic with this {@code cleanup.policy}. */
+    public static boolean isOnlyCompacted(String policy) {
+        return policy.contains("compact") && !policy.contains("delete");
+    }
+
+    private static String howToUnprotect(String topic) {
+        return "`flotilla topic alter " + topic + " -c " + PROTECTION + "=false` lifts the protection";
     }
 }

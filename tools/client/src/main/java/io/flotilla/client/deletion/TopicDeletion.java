@@ -1,19 +1,22 @@
-package io.flotilla.client.topics;
+package io.flotilla.client.deletion;
 
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
+import io.flotilla.client.topics.FailedJobs;
+import io.flotilla.client.topics.TopicDetails;
+import io.flotilla.client.topics.TopicUsers;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.NullMarked;
 
 /** Previews the deletion of topics. It waits for no leader. */
-@NullMarked
 public final class TopicDeletion {
     private static final int MAX_ASKED = 1_000;
     private static final int MAX_TOPICS_WITH_USERS = 10;
@@ -23,9 +26,11 @@ public final class TopicDeletion {
     /** Leaves out the topics that do not exist, or that the user may not describe: brokers refuse to delete them. */
     public static Preview preview(KafkaClient client, Collection<String> names) {
         Topics topics = new Topics(client);
+        List<MetadataResponse.Topic> existing;
         List<TopicDetails> found;
         try {
-            found = topics.details(topics.existing(names), false);
+            existing = topics.existing(names);
+            found = topics.details(existing, false);
         } catch (ClientException e) {
             // A failed count must not block the deletion.
             return Preview.all(names.stream()
@@ -37,6 +42,7 @@ public final class TopicDeletion {
         for (FailedJobs jobs : FailedJobs.of(client, Set.copyOf(names))) {
             preview = preview.and(Preview.of(jobs.describe() + ". Deleting the topic deletes them too."));
         }
+        preview = preview.and(ReaderLoss.ofDeletion(client, existing));
         Map<String, String> owners =
                 StateTopics.owners(found.stream().map(TopicDetails::name).toList());
         for (String owner : owners.values().stream().distinct().toList()) {
