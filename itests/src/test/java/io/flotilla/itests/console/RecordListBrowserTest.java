@@ -130,17 +130,20 @@ class RecordListBrowserTest {
     void findsAKeyInEveryPartition() throws Exception {
         createTopic("orders", 205);
         try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
-            producer.send(new ProducerRecord<>("orders", 203, MARKUP, "by another partitioner"))
+            long now = System.currentTimeMillis();
+            producer.send(new ProducerRecord<>("orders", null, now - 2, MARKUP, "placed"))
                     .get();
-            producer.send(new ProducerRecord<>("orders", MARKUP, "placed")).get();
-            producer.send(new ProducerRecord<>("orders", MARKUP, "shipped")).get();
+            producer.send(new ProducerRecord<>("orders", 203, now - 1, MARKUP, "by another partitioner"))
+                    .get();
+            producer.send(new ProducerRecord<>("orders", null, now, MARKUP, "shipped"))
+                    .get();
         }
 
         browser.open(console + "/topics/orders/records");
         browser.type("key", MARKUP);
         browser.submit("Show");
         browser.awaitText("The search is complete.");
-        assertThat(texts("#records .value bdi")).containsExactly("shipped", "placed", "by another partitioner");
+        assertThat(texts("#records .value bdi")).containsExactly("shipped", "by another partitioner", "placed");
         assertThat(chrome.findElements(By.id("injected"))).isEmpty();
         browser.find("[data-download=csv]").click();
         browser.awaitText("Saved 3 records as orders.csv.");

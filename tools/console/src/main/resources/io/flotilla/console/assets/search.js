@@ -46,9 +46,23 @@ function keepMissingFields(page) {
   }
 }
 
+const partitionOf = row => row.id.split("-")[0];
+const millisOf = row => Number(row.querySelector("time")?.dataset.millis ?? -1);
+
+/** Steps read some partitions before others, so a later match can belong above earlier ones. Each partition keeps its order. */
+function insertByTime(row) {
+  const direction = list.dataset.order === "newest first" ? -1 : 1;
+  let next = null;
+  for (let other = list.lastElementChild; other && partitionOf(other) !== partitionOf(row); other = other.previousElementSibling) {
+    if (direction * (millisOf(other) - millisOf(row)) <= 0) break;
+    next = other;
+  }
+  list.insertBefore(row, next);
+}
+
 /** Adds one step's matches, and takes over its notices and its link to the next step. */
 function addStep(page) {
-  list.append(...page.getElementById("records").children);
+  [...page.getElementById("records").children].forEach(insertByTime);
   keepMissingFields(page);
   const gaps = document.getElementById("gaps");
   if (page.getElementById("gaps").children.length > 0) gaps.replaceWith(page.getElementById("gaps"));
