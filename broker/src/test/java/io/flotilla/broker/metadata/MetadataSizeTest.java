@@ -43,9 +43,19 @@ class MetadataSizeTest {
             })
     void theCountFollowsTheHeap(String kind) {
         IntFunction<List<Message>> changes = changes(kind);
+        // The classes' own constants are no metadata.
+        assertThat(MetadataSnapshot.write(replay(changes, 1))).isNotEmpty();
         long before = liveBytes();
+        MetadataState state = replay(changes, 100_000);
+        var snapshot = MetadataSnapshot.write(state);
+        long live = liveBytes() - before;
+        assertThat(snapshot).isNotEmpty();
+        assertThat((double) state.image().size().bytes() / live).isBetween(0.9, 1.3);
+    }
+
+    private static MetadataState replay(IntFunction<List<Message>> changes, int maxCount) {
         MetadataState state = new MetadataState();
-        for (int i = 0; i < 100_000 && state.image().size().bytes() < FILL_BYTES; i++) {
+        for (int i = 0; i < maxCount && state.image().size().bytes() < FILL_BYTES; i++) {
             for (Message change : changes.apply(i)) {
                 MachineRecord record = RecordType.encode(change);
                 state.replay(new Record(
@@ -56,10 +66,7 @@ class MetadataSizeTest {
                         List.of()));
             }
         }
-        var snapshot = MetadataSnapshot.write(state);
-        long live = liveBytes() - before;
-        assertThat(snapshot).isNotEmpty();
-        assertThat((double) state.image().size().bytes() / live).isBetween(0.9, 1.3);
+        return state;
     }
 
     private static IntFunction<List<Message>> changes(String kind) {
