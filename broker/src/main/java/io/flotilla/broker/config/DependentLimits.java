@@ -41,7 +41,8 @@ final class DependentLimits {
         limits.requireMajority("transaction.state.log");
         limits.requireMajority("share.coordinator.state.topic");
         if (draft.get(BrokerProperties.MAX_CONNECTIONS_PER_IP) == 0
-                && draft.get(BrokerProperties.MAX_CONNECTIONS_OVERRIDES).isEmpty()) {
+                && draft.get(BrokerProperties.MAX_CONNECTIONS_OVERRIDES).values().stream()
+                        .allMatch(max -> max == 0)) {
             draft.problem(BrokerProperties.MAX_CONNECTIONS_PER_IP, ConnectionLimitProperties.BLOCKS_EVERY_CLIENT);
         }
     }

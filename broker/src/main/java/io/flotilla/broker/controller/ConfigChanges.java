@@ -161,6 +161,19 @@ final class ConfigChanges {
         return new ConfigResource(asked.resourceType(), asked.resourceName());
     }
 
+    /** A change for all brokers also meets each broker's own values. */
+    private void checkHostLimits(ConfigResource resource, SortedMap<String, String> after) {
+        if (resource.isAllBrokers()) {
+            ConfigRules.checkHostLimits(new ConfigLayers(new TreeMap<>(), after, layers.file()));
+            state.brokers
+                    .keySet()
+                    .forEach(broker -> ConfigRules.checkHostLimits(
+                            new ConfigLayers(state.brokerConfigs(broker), after, layers.file())));
+        } else {
+            ConfigRules.checkHostLimits(new ConfigLayers(after, layers.cluster(), layers.file()));
+        }
+    }
+
     /** @return null when done */
     private Refusal change(
             ConfigResource resource,
@@ -189,10 +202,7 @@ final class ConfigChanges {
                         cordons.check(resource, before, after);
                     }
                     if (!verbatim) {
-                        ConfigRules.checkHostLimits(
-                                resource.isAllBrokers()
-                                        ? new ConfigLayers(new TreeMap<>(), after, layers.file())
-                                        : new ConfigLayers(after, layers.cluster(), layers.file()));
+                        checkHostLimits(resource, after);
                     }
                     TopicPolicy.checkRules(resource, after, state.features);
                     new TieringRules(layers, state.features).checkBrokers(before, after);

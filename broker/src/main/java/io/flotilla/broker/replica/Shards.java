@@ -49,6 +49,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -276,11 +277,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         }
     }
 
-    /** Limits what the new replicas on this broker receive in all, per second. Runs on the metadata loop. */
-    public void limitIncomingCopies(long bytesPerSecond) {
+    /** Limits what the replicas that are moving here receive in all, per second. Runs on the metadata loop; any loop calls the test. */
+    public void limitIncomingCopies(long bytesPerSecond, Predicate<GroupId> isMoving) {
         if (bytesPerSecond != incomingCopyBytesPerSecond) {
             incomingCopyBytesPerSecond = bytesPerSecond;
-            shareRate(bytesPerSecond, GroupHost::limitIncomingCopies);
+            shareRate(bytesPerSecond, (host, rate) -> host.limitIncomingCopies(rate, isMoving));
         }
     }
 

@@ -31,7 +31,7 @@ final class StoredBrokerSettingsTest {
     @CsvSource({
         "max.connections.per.ip.overrides, 10.0.0.0/8:5",
         "max.connections.per.ip.overrides, gateway",
-        "listener.name.outside.max.connections, -1",
+        "listener.name.outside.max.connections, 0",
         "listener.name.outside.max.connection.creation.rate, 0",
         "remote.log.manager.copy.max.bytes.per.second, 0",
         "remote.log.manager.fetch.max.bytes.per.second, -1"

@@ -33,6 +33,10 @@ public final class AdjustableRate {
         }
     }
 
+    public long perSecond() {
+        return perSecond;
+    }
+
     public boolean isLimited() {
         return limiter != null;
     }

@@ -86,11 +86,15 @@ final class FollowerThrottle {
         return response.durableUpTo(withheld.element().prevIndex());
     }
 
-    /** A new replica is forgetful while it copies old configurations, in which its broker may have been a voter. */
+    /**
+     * A replica that is rebuilt never waits, because its partition survives no further failure meanwhile. A new one is forgetful while it
+     * copies old configurations, in which its broker may have been a voter.
+     */
     private boolean applies() {
         return turns.isLimited()
                 && !needed
                 && !group.options().internal()
+                && host.isMovingHere(group.id())
                 && (core.isForgetful() || !core.configuration().isVoter(host.nodeId()));
     }
 

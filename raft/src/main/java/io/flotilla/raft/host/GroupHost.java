@@ -74,6 +74,7 @@ public final class GroupHost {
     private final OpenGroupsNotices openNotices;
     private NodeSet unfit = NodeSet.EMPTY;
     private NodeSet congested = NodeSet.EMPTY;
+    private Predicate<GroupId> isMovingHere = id -> false;
     private Runnable onBusy = () -> {};
     private boolean turnsScheduled;
 
@@ -343,9 +344,14 @@ public final class GroupHost {
         copies.setRate(rate);
     }
 
-    /** Limits what the new replicas here receive from now on. */
-    public void limitIncomingCopies(CopyRate rate) {
+    /** Limits what the replicas that are moving here receive from now on. {@code isMoving} is called on this host's loop. */
+    public void limitIncomingCopies(CopyRate rate, Predicate<GroupId> isMoving) {
         incomingCopies.setRate(rate);
+        isMovingHere = isMoving;
+    }
+
+    boolean isMovingHere(GroupId id) {
+        return isMovingHere.test(id);
     }
 
     CopyQueue incomingCopies() {

@@ -6,6 +6,8 @@ import io.flotilla.raft.core.DurableState;
 import io.flotilla.raft.pacing.CopyRate;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ class FollowerThrottleTest {
     final Buffers buffers = new Buffers();
 
     private final HostCluster cluster = new HostCluster(buffers.allocator, 4);
+    private final Set<GroupId> moving = new HashSet<>();
     private long paidUntilNanos;
 
     @BeforeEach
@@ -35,10 +38,14 @@ class FollowerThrottleTest {
             cluster.run();
             fill(group);
         }
-        cluster.node(4).host.limitIncomingCopies(new CopyRate(RATE, bytes -> {
-            paidUntilNanos = Math.max(paidUntilNanos, cluster.nanoTime) + bytes * 1_000_000_000 / RATE;
-            return (paidUntilNanos - cluster.nanoTime) / 1_000_000;
-        }));
+        cluster.node(4)
+                .host
+                .limitIncomingCopies(
+                        new CopyRate(RATE, bytes -> {
+                            paidUntilNanos = Math.max(paidUntilNanos, cluster.nanoTime) + bytes * 1_000_000_000 / RATE;
+                            return (paidUntilNanos - cluster.nanoTime) / 1_000_000;
+                        }),
+                        moving::contains);
     }
 
     @Test
@@ -59,7 +66,7 @@ class FollowerThrottleTest {
         addReplica(1);
         assertThat(received(1)).isLessThan(ENTRIES);
 
-        cluster.node(4).host.limitIncomingCopies(CopyRate.UNLIMITED);
+        cluster.node(4).host.limitIncomingCopies(CopyRate.UNLIMITED, moving::contains);
         passSeconds(1);
 
         assertThat(received(1)).isEqualTo(ENTRIES);
@@ -84,20 +91,32 @@ class FollowerThrottleTest {
     }
 
     @Test
-    void aRebuiltVoterIsThrottledOnlyUntilCommitsNeedIt() {
+    void aRebuiltVoterIsNotThrottled() {
+        openWithLostVoter(false);
+        assertThat(received(3)).isEqualTo(ENTRIES);
+    }
+
+    @Test
+    void aMovingVoterIsThrottledOnlyUntilCommitsNeedIt() {
+        openWithLostVoter(true);
+        assertThat(received(3)).isBetween(1, 10 + WINDOW);
+
+        leader(3).group.input(() -> leader(3).group.core().requireCopies(3));
+        passSeconds(1);
+        assertThat(received(3)).isEqualTo(ENTRIES);
+    }
+
+    private void openWithLostVoter(boolean isMoving) {
         Configuration voters = Configuration.of(1, 3, 4);
         cluster.node(3).open(3, STAND, DurableState.fresh(voters));
         cluster.node(1).open(3, DurableState.fresh(voters));
         cluster.run();
         fill(3);
+        if (isMoving) {
+            moving.add(leader(3).group.id());
+        }
         cluster.node(4).open(3, HostCluster.lostState());
         passSeconds(1);
-        assertThat(received(3)).isBetween(1, 10 + WINDOW);
-
-        leader(3).group.input(() -> leader(3).group.core().requireCopies(3));
-        passSeconds(1);
-
-        assertThat(received(3)).isEqualTo(ENTRIES);
     }
 
     private void fill(int group) {
@@ -112,6 +131,7 @@ class FollowerThrottleTest {
     }
 
     private void addReplica(int group) {
+        moving.add(leader(group).group.id());
         cluster.node(4).open(group, HostCluster.lostState());
         leader(group).target = NodeSet.of(group, 4);
         leader(group).step();

@@ -104,9 +104,8 @@ public final class BalanceProperties {
                     "follower.replication.throttled.rate")
             .range(1, Long.MAX_VALUE)
             .changeable()
-            .doc(
-                    "Bytes that this broker receives per second in all for replicas that are being added or rebuilt on an empty disk."
-                            + " Internal topics, and replicas that commits need, are not held back.");
+            .doc("Bytes that this broker receives per second in all for replicas that are being added."
+                    + " Internal topics, and replicas that commits need, are not held back.");
 
     public static final Property<Long> ALTER_LOG_DIRS_RATE = SECTION.longInteger(
                     "replica.alter.log.dirs.io.max.bytes.per.second")

@@ -29,23 +29,23 @@ public final class ConnectionLimitProperties {
 
     /** Returns the property for the connections that a listener serves at once. */
     public static Property<Integer> maxConnections(String listener) {
-        return limit(ListenerSettings.PREFIX + listener.toLowerCase(Locale.ROOT) + MAX_CONNECTIONS, 0);
+        return limit(ListenerSettings.PREFIX + listener.toLowerCase(Locale.ROOT) + MAX_CONNECTIONS);
     }
 
     /** Returns the property for the new connections that a listener serves per second. */
     public static Property<Integer> maxCreationRate(String listener) {
-        return limit(ListenerSettings.PREFIX + listener.toLowerCase(Locale.ROOT) + MAX_RATE, 1);
+        return limit(ListenerSettings.PREFIX + listener.toLowerCase(Locale.ROOT) + MAX_RATE);
     }
 
     /** Returns the listener's limit of this name, or null if the name is none. */
     public static @Nullable Property<Integer> find(String name) {
-        Matcher matcher = OF_LISTENER.matcher(name);
-        return matcher.matches() ? limit(name, matcher.group(1).equals(MAX_RATE) ? 1 : 0) : null;
+        return OF_LISTENER.matcher(name).matches() ? limit(name) : null;
     }
 
-    private static Property<Integer> limit(String name, int minimum) {
+    /** With 0, nobody could connect to undo it. */
+    private static Property<Integer> limit(String name) {
         return Property.integer(name)
-                .range(minimum, Integer.MAX_VALUE)
+                .range(1, Integer.MAX_VALUE)
                 .byDefault("2147483647")
                 .changeable()
                 .onceIgnored()

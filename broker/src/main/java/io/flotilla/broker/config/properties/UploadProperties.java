@@ -105,7 +105,7 @@ public final class UploadProperties {
             .onceIgnored()
             .doc(
                     "Bytes of records that a broker uploads per second, for tiering and backups together. It pauses between"
-                            + " whole objects, and partitions take turns. `cluster health` reports backups that fall behind.");
+                            + " objects of about a second's worth, and partitions take turns. `cluster health` reports backups that fall behind.");
 
     private UploadProperties() {}
 }

@@ -15,12 +15,14 @@ import io.flotilla.broker.maintenance.ForceReplicaHandler;
 import io.flotilla.broker.maintenance.RangeChecksumHandler;
 import io.flotilla.broker.maintenance.ReadCommittedHandler;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
 import io.flotilla.broker.monitor.DiskTrends;
 import io.flotilla.broker.monitor.RegistryLimits;
 import io.flotilla.broker.monitor.StrayReport;
 import io.flotilla.broker.recovery.RestoreRecovery;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.raft.host.GroupId;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.record.NativeCodecs;
 import java.util.List;
@@ -128,11 +130,22 @@ public final class ReplicaComponent implements Component {
         parts.shards().limitCopying(copyRate(image));
         parts.shards()
                 .limitIncomingCopies(
-                        BalanceProperties.throttle(parts.layers(image), BalanceProperties.FOLLOWER_THROTTLED_RATE));
+                        BalanceProperties.throttle(parts.layers(image), BalanceProperties.FOLLOWER_THROTTLED_RATE),
+                        this::isMovingHere);
         parts.shards().expireProducersAfter(parts.layers(image).value(LogProperties.PRODUCER_ID_EXPIRATION_MS));
         replicas.apply(image);
         parts.leaders().forgetDeleted(previous, image);
         previous = image;
+    }
+
+    private boolean isMovingHere(GroupId id) {
+        TopicInfo topic = parts.metadata().image().topic(id.topicId());
+        return topic != null
+                && topic.hasPartition(id.partition())
+                && topic.assignments()
+                        .get(id.partition())
+                        .adding()
+                        .contains(parts.config().nodeId());
     }
 
     /** Bytes per second that leaders here send to learners. */

@@ -14,6 +14,8 @@ public final class TransferRate {
     /** A waiter notices a new rate within this time. */
     private static final long MAX_PAUSE_MS = 1_000;
 
+    private static final int MIN_TRANSFER_BYTES = 1 << 20;
+
     private final AdjustableRate rate;
 
     public TransferRate(Clock clock) {
@@ -27,6 +29,11 @@ public final class TransferRate {
 
     public boolean isLimited() {
         return rate.isLimited();
+    }
+
+    /** Limits a transfer to a second's worth of the rate, or to 1 MiB if that is more. Larger ones would arrive in long bursts. */
+    public int limit(int bytes) {
+        return (int) Math.min(bytes, Math.max(MIN_TRANSFER_BYTES, rate.perSecond()));
     }
 
     public void record(long bytes) {

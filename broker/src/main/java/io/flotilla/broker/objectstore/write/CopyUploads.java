@@ -190,7 +190,7 @@ final class CopyUploads implements Job {
                         leader.origin(),
                         leader.term(),
                         nonces.nextLong(),
-                        services.settings().objectBytes(),
+                        services.copyRate().limit(services.settings().objectBytes()),
                         nowMs(),
                         Rewrites.areAllowed(leader, services));
         return copy.call(upload::run)

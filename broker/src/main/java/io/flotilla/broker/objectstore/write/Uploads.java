@@ -119,7 +119,7 @@ final class Uploads implements Job {
                         leader.origin(),
                         leader.term(),
                         nonces.nextLong(),
-                        services.settings().objectBytes(),
+                        services.copyRate().limit(services.settings().objectBytes()),
                         services.environment().clock().millis());
         return put(upload, object -> true)
                 .thenCompose(stored -> commit(stored.orElseThrow()))

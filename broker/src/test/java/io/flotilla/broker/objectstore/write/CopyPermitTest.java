@@ -30,6 +30,15 @@ class CopyPermitTest {
     }
 
     @Test
+    void anObjectHoldsAboutASecondOfTheRate() {
+        assertThat(rate.limit(64 << 20)).isEqualTo(64 << 20);
+        rate.set(5_000_000);
+        assertThat(rate.limit(64 << 20)).isEqualTo(5_000_000);
+        rate.set(1);
+        assertThat(rate.limit(64 << 20)).isEqualTo(1 << 20);
+    }
+
+    @Test
     void busyPartitionsShareTheRateEvenly() {
         rate.set(10_000);
         List<Partition> partitions = Stream.generate(Partition::new).limit(20).toList();

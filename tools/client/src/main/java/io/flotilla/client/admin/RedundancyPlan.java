@@ -65,7 +65,11 @@ public record RedundancyPlan(
         return new RedundancyPlan(
                 chooseVoters(cluster.metadata().replicas(), now.available()),
                 now.lowDefaultFactor().isPresent(),
-                planMoves(client.retrying(() -> client.metadata(null, false)), now, excluded),
+                planMoves(
+                        client.retrying(() -> client.metadata(null, false)),
+                        now,
+                        ReplicationPlan.cordonedBrokers(client),
+                        excluded),
                 crowded && now.rackCount() >= SAFE_COUNT,
                 addsReplicas && cluster.balance().orElseThrow().moveCount() > 0);
     }
@@ -84,7 +88,7 @@ public record RedundancyPlan(
     }
 
     private static SortedMap<String, SortedMap<TopicPartition, List<Integer>>> planMoves(
-            MetadataResponse metadata, Redundancy now, Set<String> excluded) {
+            MetadataResponse metadata, Redundancy now, Set<Integer> cordoned, Set<String> excluded) {
         Set<Integer> available = now.available().keySet();
         List<MetadataResponse.Broker> brokers = metadata.brokers().stream()
                 .filter(broker -> available.contains(broker.nodeId()))
@@ -95,7 +99,8 @@ public record RedundancyPlan(
         SortedMap<String, SortedMap<TopicPartition, List<Integer>>> moves = new TreeMap<>();
         for (MetadataResponse.Topic topic : metadata.topics()) {
             if (!unknown.remove(topic.name())) {
-                SortedMap<TopicPartition, List<Integer>> targets = ReplicationPlan.of(brokers, topic, SAFE_COUNT);
+                SortedMap<TopicPartition, List<Integer>> targets =
+                        ReplicationPlan.of(brokers, cordoned, topic, SAFE_COUNT);
                 targets.keySet().removeIf(partition -> !few.contains(partition.toString()));
                 moves.put(topic.name(), targets);
             }

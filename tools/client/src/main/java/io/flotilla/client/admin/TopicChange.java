@@ -85,7 +85,10 @@ public final class TopicChange {
                     running.get(0).partition() + " is moving; change the replication factor when it has finished");
         }
         moves.putAll(ReplicationPlan.of(
-                client.retrying(() -> client.metadata(List.of(), false)).brokers(), now, factor));
+                client.retrying(() -> client.metadata(List.of(), false)).brokers(),
+                ReplicationPlan.cordonedBrokers(client),
+                now,
+                factor));
     }
 
     private void changeSettingsAndPartitions(boolean validateOnly) {

@@ -1,10 +1,13 @@
 package io.flotilla.client.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +19,15 @@ class ReplicationPlanTest {
                     .rack(id <= 2 ? "a" : "b")
                     .build())
             .toList();
+
+    private final Set<Integer> cordoned = new HashSet<>();
+
+    @Test
+    void aCordonedBrokerKeepsItsReplicasAndGetsNoMore() {
+        cordoned.addAll(List.of(1, 3));
+        assertThat(plan(2, List.of(1), List.of(1), 2)).containsExactly(List.of(1, 4), List.of(1, 4));
+        assertThatThrownBy(() -> plan(4, List.of(1), List.of(1), 1)).hasMessageContaining("cordoned");
+    }
 
     @Test
     void newReplicasGoToOtherRacksInTurn() {
@@ -38,8 +50,7 @@ class ReplicationPlanTest {
         assertThat(plan(2, List.of(1, 2), List.of(1, 2), 3)).isEmpty();
     }
 
-    private static Collection<List<Integer>> plan(
-            int factor, List<Integer> replicas, List<Integer> inSync, int partitions) {
+    private Collection<List<Integer>> plan(int factor, List<Integer> replicas, List<Integer> inSync, int partitions) {
         MetadataResponse.Topic topic = MetadataResponse.Topic.builder()
                 .name("t")
                 .partitions(IntStream.range(0, partitions)
@@ -50,6 +61,6 @@ class ReplicationPlanTest {
                                 .build())
                         .toList())
                 .build();
-        return ReplicationPlan.of(BROKERS, topic, factor).values();
+        return ReplicationPlan.of(BROKERS, cordoned, topic, factor).values();
     }
 }
