@@ -172,6 +172,7 @@ class SchemaCommandsTest {
         assertThat(as(alice, "a:2\n", "produce dropbox -k :").err()).isEqualTo("Wrote 1 record to dropbox\n");
         assertThat(as(alice, "a:\n", "produce dropbox -k : -Z").failed()).contains("name the partition", "READ");
         as(alice, "a:\n", "produce dropbox -k : -Z --partition 0").ok();
+        as(alice, "a:\n", "produce dropbox -k : -Z --partitioner librdkafka").ok();
         assertThat(as(alice, "{\"value\": 1, \"timestamp\": 5}", "produce dropbox --json")
                         .failed())
                 .contains("default retention", "DESCRIBE_CONFIGS");

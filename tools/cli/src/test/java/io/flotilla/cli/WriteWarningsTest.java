@@ -110,6 +110,9 @@ class WriteWarningsTest {
             Run stable = ok("", "consume payments --from-beginning --until-end");
             assertThat(stable.out()).isEqualTo("plain\npaid\n");
             assertThat(stable.err()).contains("payments-0", "an open transaction holds back");
+            assertThat(ok("", "consume payments --last 1 --timeout-ms 1000 -n 1")
+                            .err())
+                    .contains("an open transaction holds back");
             String all = " --isolation read_uncommitted";
             assertThat(read("payments", all)).isEqualTo("plain\naborted\npaid\nlate\nopen\nlast\n");
             String dump = read("payments", " --json" + all);
@@ -198,6 +201,7 @@ class WriteWarningsTest {
         assertThat(refused.err()).contains("line 2", "retention.ms", "tail -n +2");
         assertThat(read("old", "")).isEqualTo("1\n");
 
+        ok(expired, "produce old --json --keep-expired");
         ok("", "topic create archive -c retention.ms=-1");
         ok(expired, "produce archive --json");
     }

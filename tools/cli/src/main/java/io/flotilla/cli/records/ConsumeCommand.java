@@ -396,16 +396,16 @@ public final class ConsumeCommand implements Runnable {
         List<TopicPartition> partitions = topics.stream()
                 .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
                 .toList();
+        boolean needsEnds = untilEnd || last != null || scan != null;
         // Before the stable ends, so that records which arrive in between do not look held back.
-        Map<TopicPartition, Long> written = untilEnd && isolation == Isolation.READ_COMMITTED
-                ? new Offsets(client).at(partitions, new Position.End(), Isolation.READ_UNCOMMITTED)
-                : Map.of();
-        Map<TopicPartition, Long> ends = untilEnd || last != null || scan != null ? ends(client, partitions) : Map.of();
+        Map<TopicPartition, Long> written =
+                needsEnds && isolation == Isolation.READ_COMMITTED ? writtenEnds(client, partitions) : Map.of();
+        Map<TopicPartition, Long> ends = needsEnds ? ends(client, partitions) : Map.of();
         fetcher.assign(last == null ? starts(client, partitions) : lastBefore(client, ends));
         if (untilEnd) {
             fetcher.stopAt(ends);
-            warnOfOpenTransactions(ends, written);
         }
+        warnOfOpenTransactions(ends, written);
         if (scan != null) {
             progress =
                     new ScanProgress(showsProgress() ? spec.commandLine().getErr() : null, fetcher.positions(), ends);
@@ -414,7 +414,8 @@ public final class ConsumeCommand implements Runnable {
         try (Scan running = scan) {
             for (boolean first = true; goOn(); first = false) {
                 if (running != null && !untilEnd) {
-                    running.limit(fetcher, () -> ends(client, partitions));
+                    // Records behind an open transaction may be older than --until-time, so it waits for them.
+                    running.limit(fetcher, () -> writtenEnds(client, partitions));
                 }
                 if (fetcher.isDone()) {
                     break;
@@ -425,6 +426,10 @@ public final class ConsumeCommand implements Runnable {
             hideProgress();
         }
         reachedEnd = fetcher.isDone();
+    }
+
+    private static Map<TopicPartition, Long> writtenEnds(KafkaClient client, List<TopicPartition> partitions) {
+        return new Offsets(client).at(partitions, new Position.End(), Isolation.READ_UNCOMMITTED);
     }
 
     private void warnOfOpenTransactions(Map<TopicPartition, Long> stable, Map<TopicPartition, Long> written) {

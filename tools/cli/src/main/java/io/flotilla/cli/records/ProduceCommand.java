@@ -75,7 +75,7 @@ public final class ProduceCommand implements Runnable {
             names = "--partitioner",
             paramLabel = "NAME",
             description = "Hash keys like java, or like librdkafka for kcat and Confluent's Python, Go and .NET clients"
-                    + " (default: as the topic's newest keys were hashed, or else java).")
+                    + " (default: as the topic's keys were hashed, or else java).")
     private Partitioning partitioning;
 
     @Option(

@@ -35,6 +35,11 @@ final class RecordInput {
     private @Nullable String key;
 
     @Option(
+            names = "--keep-expired",
+            description = "Also write records whose timestamps are older than the topic's retention.")
+    private boolean keepExpired;
+
+    @Option(
             names = {"-Z", "--tombstones"},
             description =
                     "Write an empty value as null, which deletes its key from each partition of a compacted topic that holds it."
@@ -127,6 +132,10 @@ final class RecordInput {
 
     RecordType keyType() {
         return typesByPart.getOrDefault("key", RecordType.STRING);
+    }
+
+    boolean keepsExpired() {
+        return keepExpired;
     }
 
     /** Whether {@code --tombstones} takes keys as text only because the user named no type. */

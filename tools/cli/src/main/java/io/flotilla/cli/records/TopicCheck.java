@@ -44,7 +44,7 @@ final class TopicCheck {
      */
     void check(NewRecord record, long line) {
         Long timestamp = record.timestamp();
-        if (timestamp != null) {
+        if (timestamp != null && !input.keepsExpired()) {
             checkAge(timestamp, line);
         }
         byte[] key = record.key();
@@ -81,7 +81,7 @@ final class TopicCheck {
         }
         if (retention.hasExpired(timestamp, System.currentTimeMillis())) {
             throw new CommandException(
-                    ("the timestamp of line %d, %s, is %s. Raise the topic's retention.ms, or give the"
+                    ("the timestamp of line %d, %s, is %s. Raise the topic's retention.ms, add --keep-expired, or give the"
                                     + " records the present time with `jq -c 'del(.timestamp)'`")
                             .formatted(line, Instant.ofEpochMilli(timestamp), retention.consequence()));
         }

@@ -47,15 +47,12 @@ public final class KeyPlacement {
         if (key == null || !isHashed(record)) {
             return List.of(record);
         }
-        if (partitioning == null) {
-            partitioning = chosen == null ? sample().partitioning() : chosen;
-            producer.partitionBy(partitioning);
-        }
+        Partitioning usual = partitioning();
         if (record.value() != null) {
             return List.of(record);
         }
         if (strays == null) {
-            strays = search(partitioning);
+            strays = search(usual);
         }
         Stream<NewRecord> copies = strays.partitionsOf(key)
                 .mapToObj(partition -> new NewRecord(key, null, record.headers(), partition, record.timestamp()));
@@ -63,12 +60,20 @@ public final class KeyPlacement {
     }
 
     /**
-     * Returns a warning if the user named another partitioner than the topic's keys follow.
+     * Returns a warning if the record gets another partitioner than the topic's newest keys follow.
      *
      * @param choose what the user types or does before the name of a partitioner
      */
     public Optional<String> warning(NewRecord record, String choose) {
-        return chosen != null && isHashed(record) ? sample().warning(chosen, choose) : Optional.empty();
+        return isHashed(record) ? sample().warning(partitioning(), choose) : Optional.empty();
+    }
+
+    private Partitioning partitioning() {
+        if (partitioning == null) {
+            partitioning = chosen == null ? sample().partitioning(() -> KeySample.oldest(client, topic)) : chosen;
+            producer.partitionBy(partitioning);
+        }
+        return partitioning;
     }
 
     /** The topic's newest keys, as the first call found them. */
@@ -91,9 +96,14 @@ public final class KeyPlacement {
                     ? StrayKeys.search(client, topic, producer.partitions(), usual, progress)
                     : StrayKeys.NONE;
         } catch (ClientException e) {
+            if (e.isDenial() && chosen != null) {
+                // A user who may only write has said where the keys are.
+                return StrayKeys.NONE;
+            }
             throw ClientException.fatal(
                     "a tombstone must go to each partition that holds its key, but the search failed,"
-                            + " so remove the cause or name the partition: "
+                            + " so remove the cause or name the partition"
+                            + (e.isDenial() ? " or the partitioner: " : ": ")
                             + e.needing(Operation.READ).getMessage());
         }
     }

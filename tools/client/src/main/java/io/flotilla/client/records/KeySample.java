@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,6 +23,9 @@ public final class KeySample {
 
     private static final int READ = 1 << 3;
     private static final int MAX_RECORDS = 200;
+    /** Fewer keys may be a test or a heartbeat, or fit a partitioner by chance. */
+    private static final int MIN_TELLING_KEYS = 10;
+
     private static final int MAX_KEY_BYTES = 1 << 10;
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_MILLIS = 2_000;
@@ -52,6 +56,15 @@ public final class KeySample {
 
     /** Reads a sample, which is empty if the user may not read the topic or that fails. The client must have no request in flight. */
     public static KeySample of(KafkaClient client, String topic) {
+        return of(client, topic, RecordQuery.Direction.BACKWARD, new Position.End());
+    }
+
+    /** Likewise reads the oldest keys. */
+    static KeySample oldest(KafkaClient client, String topic) {
+        return of(client, topic, RecordQuery.Direction.FORWARD, new Position.Start());
+    }
+
+    private static KeySample of(KafkaClient client, String topic, RecordQuery.Direction direction, Position from) {
         try {
             MetadataRequest request = MetadataRequest.builder()
                     .topics(List.of(MetadataRequest.Topic.builder().name(topic).build()))
@@ -63,16 +76,18 @@ public final class KeySample {
             // A fetch without the right would put a denial into the audit log.
             boolean readable = (found.topicAuthorizedOperations() & READ) != 0;
             return partitions > 0 && readable
-                    ? new KeySample(topic, partitions, read(client, topic, partitions))
+                    ? new KeySample(topic, partitions, read(client, topic, partitions, direction, from))
                     : EMPTY;
         } catch (ClientException e) {
             return EMPTY;
         }
     }
 
-    private static Map<Integer, List<byte[]>> read(KafkaClient client, String topic, int partitions) {
+    private static Map<Integer, List<byte[]>> read(
+            KafkaClient client, String topic, int partitions, RecordQuery.Direction direction, Position from) {
         RecordQuery query = new RecordQuery(
-                RecordQuery.Direction.BACKWARD,
+                direction,
+
                 // Tombstones that missed their keys must not hide those keys.
                 record -> !record.valueForms().isEmpty(),
                 Isolation.READ_UNCOMMITTED,
@@ -84,7 +99,7 @@ public final class KeySample {
         List<Integer> all = IntStream.range(0, partitions).boxed().toList();
         Map<Integer, List<byte[]>> keys = new HashMap<>();
         for (Found found : new RecordBrowser(client, topic, query)
-                .read(all, new Position.End(), Map.of())
+                .read(all, from, Map.of())
                 .found()) {
             Excerpt key = found instanceof Found.Preview record ? record.key() : null;
             if (key != null && key.isWhole() && key.size() > 0) {
@@ -114,9 +129,16 @@ public final class KeySample {
                                         : choose + " " + usual.types()));
     }
 
-    /** Returns the partitioner that evidently placed the keys, also before partitions were added. In doubt, that is Java's. */
-    public Partitioning partitioning() {
-        return prevails(Partitioning.LIBRDKAFKA) ? Partitioning.LIBRDKAFKA : Partitioning.JAVA;
+    /**
+     * Returns the partitioner that evidently placed the keys, also before partitions were added. In doubt, that is Java's.
+     *
+     * @param oldest supplies the topic's oldest keys, which must not contradict these
+     */
+    Partitioning partitioning(Supplier<KeySample> oldest) {
+        boolean isEvident = keys.size() >= MIN_TELLING_KEYS
+                && prevails(Partitioning.LIBRDKAFKA)
+                && !oldest.get().prevails(Partitioning.JAVA);
+        return isEvident ? Partitioning.LIBRDKAFKA : Partitioning.JAVA;
     }
 
     /**

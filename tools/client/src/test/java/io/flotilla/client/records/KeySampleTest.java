@@ -31,7 +31,22 @@ class KeySampleTest {
     }
 
     private Partitioning evident() {
-        return new KeySample("t", 6, keys).partitioning();
+        return new KeySample("t", 6, keys).partitioning(() -> KeySample.EMPTY);
+    }
+
+    @Test
+    void librdkafkaNeedsEnoughKeysAndNoOlderOnesOfJava() {
+        write(3, Partitioning.LIBRDKAFKA, 6);
+        assertThat(evident()).isEqualTo(Partitioning.JAVA);
+        assertThat(warning(Partitioning.JAVA)).endsWith("use librdkafka");
+
+        write(30, Partitioning.LIBRDKAFKA, 6);
+        KeySample newest = new KeySample("t", 6, keys);
+        assertThat(newest.partitioning(() -> newest)).isEqualTo(Partitioning.LIBRDKAFKA);
+
+        keys.clear();
+        write(30, Partitioning.JAVA, 6);
+        assertThat(newest.partitioning(() -> new KeySample("t", 6, keys))).isEqualTo(Partitioning.JAVA);
     }
 
     @Test
