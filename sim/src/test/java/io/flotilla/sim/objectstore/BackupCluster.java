@@ -10,6 +10,7 @@ import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.KeyedRecords;
+import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.Variant;
@@ -44,7 +45,11 @@ public final class BackupCluster {
     final Origin origin;
 
     BackupCluster(Variant variant) {
-        tier = new TierCluster(3, variant, List.of(1, 2, 3), TOPIC, Map.of("backup.enable", "true"));
+        this(new TransactionCluster(3, variant, Protocol.V2, true));
+    }
+
+    BackupCluster(TransactionCluster brokers) {
+        tier = new TierCluster(brokers, List.of(1, 2, 3), TOPIC, Map.of("backup.enable", "true"));
         cluster = tier.cluster;
         store = tier.store;
         origin = new Origin(

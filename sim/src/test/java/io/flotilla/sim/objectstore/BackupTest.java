@@ -35,7 +35,7 @@ class BackupTest {
     static final Seeds QUIET = new Seeds();
 
     private static BackupCluster filled(Variant variant) {
-        BackupCluster backup = new BackupCluster(variant);
+        BackupCluster backup = new BackupCluster(TierCluster.quickCuts(variant));
         backup.fill();
         backup.cluster.settle();
         return backup;
@@ -171,7 +171,7 @@ class BackupTest {
         backup.cluster.run(1_000);
         assertThat(backup.saved().startOffset()).isEqualTo(start);
         assertThat(backup.objectKeys()).isEqualTo(before);
-        backup.cluster.run(2_000);
+        backup.cluster.run(4_000);
         assertThat(backup.objectKeys()).isEqualTo(before.subList(1, before.size()));
     }
 

@@ -14,6 +14,7 @@ import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -33,10 +34,25 @@ final class TierCluster {
     }
 
     TierCluster(int size, Variant variant, List<Integer> replicas, String topic, Map<String, String> settings) {
-        cluster = new TransactionCluster(size, variant, Protocol.V2, true);
+        this(new TransactionCluster(size, variant, Protocol.V2, true), replicas, topic, settings);
+    }
+
+    TierCluster(TransactionCluster cluster, List<Integer> replicas, String topic, Map<String, String> settings) {
+        this.cluster = cluster;
         store = cluster.brokers.objectStore();
         partition = cluster.create(topic, replicas);
         assertThat(set(settings)).isEqualTo(ErrorCode.NONE);
+    }
+
+    /** Three brokers with frequent cuts, for whose sake deleted records stay only 3 s in the store. */
+    static TransactionCluster quickCuts(Variant variant) {
+        Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
+        properties.put("remote.storage.backup.interval.ms", "200");
+        return new TransactionCluster(3, variant, Protocol.V2, properties);
+    }
+
+    static TierCluster withQuickCuts() {
+        return new TierCluster(quickCuts(Variant.RIGHT), List.of(1, 2, 3), "tiered", TierWorkload.TIERED);
     }
 
     ErrorCode set(Map<String, String> values) {

@@ -150,7 +150,7 @@ class TieredStorageTest {
     /** KAFKA-20732: the newest objects repeat local records. */
     @Test
     void retentionCountsEachByteOnceUnderANewLeader() {
-        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        TierCluster tier = TierCluster.withQuickCuts();
         tier.set(Map.of("local.retention.bytes", "-2"));
         tier.write(6);
         tier.cluster.settle();
@@ -170,7 +170,7 @@ class TieredStorageTest {
     /** Redpanda's issue 8945. */
     @Test
     void uploadsGoOnAfterRetentionHasTakenEveryObjectEvenIfTheStoreRefusesDeletions() {
-        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        TierCluster tier = TierCluster.withQuickCuts();
         tier.cluster.call(
                 1,
                 ConfigRequests.allBrokers(Map.of("remote.storage.delete.delay.ms", "0")),
@@ -192,7 +192,7 @@ class TieredStorageTest {
 
     @Test
     void switchingOffNeedsConsentAndDeletesWhatIsOnlyRemote() {
-        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        TierCluster tier = TierCluster.withQuickCuts();
         tier.writeHistory();
         assertThat(tier.set(Map.of("remote.storage.enable", "false"))).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(tier.set(Map.of("cleanup.policy", "compact"))).isEqualTo(ErrorCode.INVALID_CONFIG);

@@ -6,7 +6,6 @@ import io.flotilla.log.remote.Manifest;
 import io.flotilla.sim.Seeds;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimBroker;
-import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
@@ -28,7 +27,7 @@ class UndeleteTest {
 
     private static final int DELAY_MS = 20_000;
 
-    private final TierCluster tier = new TierCluster(3, Variant.RIGHT);
+    private final TierCluster tier = TierCluster.withQuickCuts();
     private final SimCluster cluster = tier.cluster.brokers;
     private Manifest history;
 

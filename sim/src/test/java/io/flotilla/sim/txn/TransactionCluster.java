@@ -63,8 +63,12 @@ public final class TransactionCluster {
 
     /** The same, with an object store if {@code tiered}. */
     public TransactionCluster(int size, Variant variant, Protocol protocol, boolean tiered) {
-        brokers = new SimCluster(
-                size, 1, world, network, oracle, variant, tiered, tiered ? TierWorkload.PROPERTIES : Map.of());
+        this(size, variant, protocol, tiered ? TierWorkload.PROPERTIES : Map.of());
+    }
+
+    /** The same, with an object store unless its properties are empty. */
+    public TransactionCluster(int size, Variant variant, Protocol protocol, Map<String, String> storeProperties) {
+        brokers = new SimCluster(size, 1, world, network, oracle, variant, !storeProperties.isEmpty(), storeProperties);
         brokers.all().forEach(SimBroker::start);
         FeatureWorkload features = new FeatureWorkload(other, brokers, 0);
         features.start();

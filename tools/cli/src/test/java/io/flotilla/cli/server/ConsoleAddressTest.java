@@ -116,8 +116,11 @@ class ConsoleAddressTest extends CommandFixture {
 
         assertThat(browse(DENIED, "GET /topics", "")).contains("/topics/t").doesNotContain("/topics/hidden");
         for (int partition = 0; partition < 2; partition++) {
-            assertThat(browse(DENIED, "GET /topics/t/records?partition=" + partition, ""))
-                    .doesNotContain("first-record", "second-record");
+            // The list checks the right itself, so only a single record's page asks the partition's leader.
+            for (String page : List.of("?partition=" + partition, "/" + partition + "/0")) {
+                assertThat(browse(DENIED, "GET /topics/t/records" + page, ""))
+                        .doesNotContain("first-record", "second-record");
+            }
         }
         awaitAudit(1, "\"READ\"");
         awaitAudit(2, "\"READ\"");
