@@ -85,7 +85,10 @@ final class TransactionRestoreTest {
             Await.until("each input is counted", () -> {
                 counter.assertNotFailed();
                 reader.poll();
-                return reader.records("counts").stream().filter(count -> List.of(last).contains(count.key())).count() >= 2L * last.length;
+                return reader.records("counts").stream()
+                                .filter(count -> List.of(last).contains(count.key()))
+                                .count()
+                        >= 2L * last.length;
             });
             reader.readToEnd();
             ExactCounter.assertExact(reader.records("counts"), restored + 2 * last.length);

@@ -42,7 +42,10 @@ class LostObjectsTest {
 
     private static TierCluster saved(String setting) {
         TierCluster tier = new TierCluster(
-                3, Variant.RIGHT, List.of(1, 2, 3), "saved", Map.of(setting, "true", "segment.ms", "300"));
+                TierCluster.quickCuts(Variant.RIGHT),
+                List.of(1, 2, 3),
+                "saved",
+                Map.of(setting, "true", "segment.ms", "300"));
         tier.write(4);
         tier.cluster.settle();
         return tier;

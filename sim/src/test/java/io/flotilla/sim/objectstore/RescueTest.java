@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RescueTest {
     private static final int DELAY_MS = 15_000;
 
-    private final BackupCluster backup = new BackupCluster(Variant.RIGHT);
+    private final BackupCluster backup = new BackupCluster(TierCluster.quickCuts(Variant.RIGHT));
     private final TransactionCluster cluster = backup.cluster;
     private List<String> records;
     private List<String> objects;
@@ -286,11 +286,12 @@ class RescueTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void withoutADelayRecordsGoAtOnce(boolean tiered) {
+    void withoutADelayRecordsGoOnceNoCutNeedsThem(boolean tiered) {
         write(tiered);
         setDefault("remote.storage.delete.delay.ms", 0);
         trim(80);
-        assertThat(stored()).doesNotContainAnyElementsOf(objects).noneMatch(key -> key.contains("/undo/"));
+        run(5_000);
+        assertThat(stored()).doesNotContainAnyElementsOf(objects);
         assertThat(rescue().errorMessage()).contains("holds no records");
     }
 
