@@ -14,8 +14,10 @@ import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,7 +154,16 @@ class ListenerRunbooksTest {
         awaitHealth(0, "healthy");
         run(0, "cluster config set max.connections.per.ip=30");
         awaitHealth(3, "max.connections.per.ip=30; host 127.0.0.2");
-        assertThat(leak().getInputStream().read()).isEqualTo(-1);
+        assertThat(isRefused()).isTrue();
+    }
+
+    /** A close that finds the request unread reaches the client as a reset. */
+    private boolean isRefused() throws IOException {
+        try {
+            return leak().getInputStream().read() == -1;
+        } catch (SocketException e) {
+            return !(e instanceof ConnectException);
+        }
     }
 
     @Test
