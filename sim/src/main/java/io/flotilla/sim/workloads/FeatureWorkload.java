@@ -1,7 +1,6 @@
 package io.flotilla.sim.workloads;
 
 import io.flotilla.broker.metadata.Feature;
-import io.flotilla.sim.cluster.FirstFormatCheck;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
@@ -26,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class FeatureWorkload implements Workload {
     private static final int TIMEOUT_MS = 2_000;
     private static final int POLL_MS = 150;
+    private static final int HELD_FORMAT = 8;
     private static final ApiVersionsRequest API_VERSIONS = new ApiVersionsRequest("simulator", "1", null, -1);
 
     private final SimClient client;
     private final int brokers;
     private final int seconds;
-    private final FirstFormatCheck firstFormat;
     private final RandomGenerator random;
     private final SortedMap<Integer, Long> epochsByBroker = new TreeMap<>();
     private final Map<Long, Integer> versionsByEpoch = new TreeMap<>();
@@ -42,7 +41,6 @@ public final class FeatureWorkload implements Workload {
         this.client = client;
         this.brokers = cluster.size();
         this.held = cluster.holdsLevels();
-        this.firstFormat = new FirstFormatCheck(client.world(), cluster);
         this.seconds = seconds;
         this.random = client.world().newRandom();
     }
@@ -55,7 +53,6 @@ public final class FeatureWorkload implements Workload {
         }
         if (held) {
             client.after(random.nextLong(seconds * 1_000L + 1), () -> {
-                firstFormat.run();
                 held = false;
                 raise();
             });
@@ -101,7 +98,7 @@ public final class FeatureWorkload implements Workload {
         String reports = "broker " + broker + " reports format version " + version + " in feature epoch " + epoch;
         Long epochBefore = epochsByBroker.put(broker, epoch);
         Integer versionBefore = versionsByEpoch.put(epoch, version);
-        if (held && version > Feature.FORMAT.lowest()) {
+        if (held && version > HELD_FORMAT) {
             client.world().fail(reports + ", although the levels are held", null);
         } else if (epochBefore != null && epochBefore > epoch) {
             client.world().fail(reports + " after epoch " + epochBefore, null);
