@@ -18,7 +18,6 @@ import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Losses;
 import io.flotilla.testing.FixtureFiles;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("ci")
 final class FixtureTest {
     static IntStream formatVersions() {
-        return IntStream.rangeClosed(Feature.FORMAT.lowest(), Feature.FORMAT.highest());
+        return IntStream.rangeClosed(1, Feature.FORMAT.highest());
     }
 
     @ParameterizedTest(name = "format version {0}")
@@ -44,18 +43,16 @@ final class FixtureTest {
         try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-" + formatVersion))) {
             unzip(formatVersion, cluster.data(1));
             Clients clients = new Clients(cluster.bootstrap());
-            boolean hasFormat6 = FormatGate.SETTINGS_OF_FORMAT_6.isOpenAt(formatVersion);
-            if (hasFormat6) {
+            if (formatVersion >= 6) {
                 assertFormat6Stored(clients, cluster.data(1));
             }
-            boolean hasMerges = FormatGate.MERGED_OBJECTS.isOpenAt(formatVersion);
-            if (hasMerges) {
+            if (formatVersion >= 8) {
                 MergeFixture.assertStored(cluster.data(1));
-            }
-            if (FormatGate.MIRRORED_SHARE_GROUPS.isOpenAt(formatVersion)) {
                 MirrorFixture.assertQueueStored(cluster.data(1));
             }
-            assertFormat9Stored(formatVersion, cluster.data(1));
+            if (formatVersion >= 9) {
+                assertFormat9Stored(cluster.data(1));
+            }
             Map<String, String> properties = formatVersion >= FeatureFixture.SINCE_FORMAT
                     ? FeatureFixture.properties(cluster.data(1))
                     : Fixture.PROPERTIES;
@@ -74,22 +71,18 @@ final class FixtureTest {
             if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
                 mirrors.assertWhole();
             }
-            if (hasFormat6) {
+            if (formatVersion >= 6) {
                 assertFormat6Served(formatVersion, clients, cluster.data(1));
             }
             if (formatVersion >= PositionFixture.SINCE_FORMAT) {
                 new PositionFixture(clients).assertWhole();
             }
-            if (hasMerges) {
+            if (formatVersion >= 8) {
                 new MergeFixture(clients).assertWhole();
-            }
-            if (FormatGate.SETTINGS_OF_FORMAT_8.isOpenAt(formatVersion)) {
                 new SettingsFixture(clients).assertSinceFormat8();
-            }
-            if (FormatGate.SAFE_MIRROR_OFFSETS.isOpenAt(formatVersion)) {
                 mirrors.assertSafeOffset();
             }
-            if (FormatGate.RETURN_STATUS.isOpenAt(formatVersion)) {
+            if (formatVersion >= 7) {
                 mirrors.assertTrial();
                 MirrorFixture.assertTrialStored(cluster.data(1));
             }
@@ -104,7 +97,7 @@ final class FixtureTest {
             if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
                 mirrors.assertStored(cluster.data(1));
             }
-            if (FormatGate.SPLIT_MIRROR_GROUPS.isOpenAt(formatVersion)) {
+            if (formatVersion >= 5) {
                 MirrorFixture.assertSplitGroupsStored(cluster.data(1));
             }
             List<Problem> problems = new ArrayList<>();
@@ -138,16 +131,10 @@ final class FixtureTest {
         MirrorFixture.assertHoldStored(data);
     }
 
-    private static void assertFormat9Stored(int formatVersion, Path data) throws IOException {
-        if (formatVersion >= PositionFixture.SINCE_FORMAT) {
-            PositionFixture.assertStored(data);
-        }
-        if (FormatGate.CLOSED_TOPICS.isOpenAt(formatVersion)) {
-            MirrorFixture.assertTopicToCloseStored(data);
-        }
-        if (FormatGate.STORE_TOKENS.isOpenAt(formatVersion)) {
-            BackupFixture.assertMarkStored(data);
-        }
+    private static void assertFormat9Stored(Path data) throws IOException {
+        PositionFixture.assertStored(data);
+        MirrorFixture.assertTopicToCloseStored(data);
+        BackupFixture.assertMarkStored(data);
     }
 
     private static void assertFormat6Served(int formatVersion, Clients clients, Path data) throws Exception {

@@ -8,7 +8,6 @@ import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.testing.FreePorts;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import java.time.Duration;
@@ -118,7 +117,7 @@ record SettingsFixture(Clients clients) {
 
     void assertSinceFormat6(int formatVersion) throws Exception {
         Map<String, String> clusterSettings = new HashMap<>(CLUSTER_SETTINGS);
-        if (FormatGate.TOPIC_RULE_EXTENSIONS.isOpenAt(formatVersion)) {
+        if (formatVersion >= 7) {
             clusterSettings.put("topic.rules", FORMAT_7_RULES);
             assertThat(new Cli(clients).failure("topic create bounded -p 3 -c retention.bytes=1024"))
                     .contains("total-partitions is 2", "total-size is 1.0 KiB");
