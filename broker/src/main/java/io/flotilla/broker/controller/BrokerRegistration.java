@@ -9,6 +9,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.Disks;
+import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
@@ -206,14 +207,15 @@ final class BrokerRegistration {
     }
 
     private void checkLevels(int broker, FeatureSupport support) {
-        state.features.finalized().forEach((feature, level) -> {
+        for (Feature feature : Feature.values()) {
+            int level = state.features.level(feature);
             if (support.highest(feature) < level) {
                 throw new Refusal(
                         ErrorCode.UNSUPPORTED_VERSION,
                         "Broker " + broker + " is too old: "
                                 + FeatureSupport.shortfall(feature.title(), level, support.highest(feature)));
             }
-        });
+        }
     }
 
     /** Has the cluster forget a broker that nothing hangs on any more. */

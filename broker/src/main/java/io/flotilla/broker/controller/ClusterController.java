@@ -165,6 +165,10 @@ public final class ClusterController implements StateMachine {
         metadata.loaded();
         state = metadata.loader().state();
         isLoaded = true;
+        // An old cluster records the floor before anything else.
+        if (!state.features.recordsFloor()) {
+            timers.execute(this::upgradeFeatures);
+        }
         onLoaded.run();
         startCountingTopics();
     }
@@ -234,8 +238,11 @@ public final class ClusterController implements StateMachine {
         return new FeatureUpgrades(state, state.metadataVoters, liveness).update(request);
     }
 
-    /** Raises the feature levels as far as all brokers support them, unless one holds them. */
+    /** Raises the feature levels as far as all brokers support them, unless one holds them. A new cluster waits for its first broker. */
     public Outcome<Void> upgradeFeatures() {
+        if (state.clusterId == null) {
+            return Outcome.read(null);
+        }
         return new Outcome<>(new FeatureUpgrades(state, state.metadataVoters, liveness).automatic(), null);
     }
 

@@ -59,12 +59,20 @@ final class FeatureUpgrades {
         return this;
     }
 
-    /** Returns the record that raises each feature as far as all brokers support it; none if a broker holds the levels. */
+    /**
+     * Returns the record that raises each feature as far as all brokers support it, unless a broker holds the levels.
+     *
+     * <p>Nothing holds the format below the floor. The brokers write that format already, so the previous release must find it here after
+     * a rollback.
+     */
     List<MachineRecord> automatic() {
-        if (registered.isEmpty() || registered.values().stream().anyMatch(FeatureSupport::holdsLevels)) {
-            return List.of();
-        }
         Map<Feature, Integer> raised = new EnumMap<>(Feature.class);
+        if (!levels.recordsFloor()) {
+            raised.put(Feature.FORMAT, FormatGate.FLOOR);
+        }
+        if (registered.isEmpty() || registered.values().stream().anyMatch(FeatureSupport::holdsLevels)) {
+            return records(raised);
+        }
         for (Feature feature : Feature.values()) {
             for (int level = levels.level(feature) + 1; level <= feature.highest(); level++) {
                 if (obstacle(feature, level) == null) {
@@ -84,12 +92,6 @@ final class FeatureUpgrades {
                 if (update.maxVersionLevel() > levels.level(feature)) {
                     raised.put(feature, (int) update.maxVersionLevel());
                 }
-            }
-            // Format version 1 has no record for levels, so writing one would silently end the way back.
-            if (!raised.isEmpty() && !levels.with(raised).allows(FormatGate.FEATURE_LEVELS)) {
-                throw new Refusal(
-                        ErrorCode.INVALID_UPDATE_VERSION,
-                        "Other features need flotilla.version=2 or higher; raise it first, or in the same request.");
             }
         } catch (Refusal refusal) {
             return Outcome.read(UpdateFeaturesResponse.builder()

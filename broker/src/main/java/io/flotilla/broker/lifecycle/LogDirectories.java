@@ -15,6 +15,7 @@ import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogDirectoryException;
 import io.flotilla.log.model.LogId;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -156,7 +157,7 @@ public final class LogDirectories {
         return LogDirectory.open(
                 new ClusterTimeFiles(environment.files(), environment.clock()),
                 path,
-                new MetaProperties(cluster, nodeId, environment.random().newUuid()),
+                new MetaProperties(cluster, nodeId, environment.random().newUuid(), FormatGate.FLOOR),
                 environment.scheduler().newDiskPool(),
                 environment.scheduler().newSyncPool(),
                 environment.allocator(),

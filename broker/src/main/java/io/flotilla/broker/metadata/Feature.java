@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.format.FormatGate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -11,17 +12,14 @@ import org.jspecify.annotations.Nullable;
 public enum Feature {
     /**
      * The format of metadata records, peer messages, Raft entries and files. A release that adds any of these raises the highest
-     * level by one, and puts each behind a {@link io.flotilla.wire.format.FormatGate} of that level.
+     * level by one, and puts each behind a {@link FormatGate} of that level.
      */
-    FORMAT("flotilla.version", 1, 9),
+    FORMAT("flotilla.version", FormatGate.FLOOR, 9),
 
     /** The Kafka release whose protocol the cluster speaks; 30 is 4.3-IV0, and 33 is 4.4-IV2. Consoles show it as the cluster's version. */
     KAFKA_METADATA("metadata.version", 30, 33),
 
-    /**
-     * The newest transaction protocol that clients may use; from 2 on, every transaction has its own epoch (KIP-890). Transactions
-     * as a whole wait for {@link #FORMAT} 2, and so does this feature.
-     */
+    /** The newest transaction protocol that clients may use; from 2 on, every transaction has its own epoch (KIP-890). */
     TRANSACTIONS("transaction.version", 0, 2),
 
     /** At 1, consumers may use the consumer group protocol (KIP-848). */
@@ -58,7 +56,7 @@ public enum Feature {
         return title;
     }
 
-    /** Returns the level of a cluster that has finalized none, and of a broker that does not name the feature; 0 means off. */
+    /** Returns the level of a cluster that has finalized no higher one; 0 means off. */
     public int lowest() {
         return lowest;
     }

@@ -13,11 +13,11 @@ import org.pcollections.TreePMap;
  * The finalized feature levels of a cluster. Immutable. Levels never fall, so what an image allows, every later image allows too.
  *
  * @param epoch how often the levels have changed; 0 while nothing is finalized
- * @param finalized the levels that were raised; every other feature is at its {@linkplain Feature#lowest lowest}
+ * @param finalized the levels in the metadata log; no feature works below its {@linkplain Feature#lowest lowest}, whatever they say
  */
 @NullMarked
 public record FeatureLevels(long epoch, SortedMap<Feature, Integer> finalized) {
-    /** The levels of a cluster that has finalized nothing: format version 1. */
+    /** The levels of a cluster that has finalized nothing. */
     public static final FeatureLevels INITIAL = new FeatureLevels(0, TreePMap.empty());
 
     public FeatureLevels {
@@ -43,7 +43,7 @@ public record FeatureLevels(long epoch, SortedMap<Feature, Integer> finalized) {
         return new FeatureLevels(record.epoch(), levels);
     }
 
-    /** Returns the record that restores these levels. Format version 1 has no such record: do not write it for {@link #INITIAL}. */
+    /** Returns the record that restores these levels. */
     public ClusterFeaturesRecord toRecord() {
         return new ClusterFeaturesRecord(
                 epoch,
@@ -55,7 +55,12 @@ public record FeatureLevels(long epoch, SortedMap<Feature, Integer> finalized) {
 
     /** Returns the level in force. */
     public int level(Feature feature) {
-        return finalized.getOrDefault(feature, feature.lowest());
+        return Math.max(feature.lowest(), finalized.getOrDefault(feature, 0));
+    }
+
+    /** Returns whether the metadata log itself says that the format is at the floor or above. An older release reads only that. */
+    public boolean recordsFloor() {
+        return finalized.getOrDefault(Feature.FORMAT, 0) >= FormatGate.FLOOR;
     }
 
     /** Returns the newest format of records, peer messages and files that every broker of the cluster reads. */

@@ -102,9 +102,9 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
         return mib == Short.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of((long) mib << 20);
     }
 
-    /** Returns the highest level of a feature that the broker supports. */
+    /** Returns the highest level of a feature that the broker supports. A broker that names no format version knows only the first. */
     public int highest(Feature feature) {
-        return highestLevels.getOrDefault(feature.title(), feature.lowest());
+        return highestLevels.getOrDefault(feature.title(), feature == Feature.FORMAT ? 1 : feature.lowest());
     }
 
     /** Returns the highest levels as elements of a message, for example {@code toList(ClusterBrokerRecord.Feature::new)}. */

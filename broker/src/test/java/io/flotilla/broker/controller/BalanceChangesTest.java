@@ -134,7 +134,7 @@ class BalanceChangesTest {
 
     private RegisterBrokerResponse register(int id, String rack, @Nullable String clusterId) {
         controller.live.connected(id, 100);
-        RegisterBrokerRequest request = RegisterBrokerRequest.builder()
+        RegisterBrokerRequest request = Controllers.heldAtFloor()
                 .brokerId(id)
                 .incarnation(100)
                 .clusterId(clusterId)

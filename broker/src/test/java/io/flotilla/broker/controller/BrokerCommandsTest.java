@@ -49,7 +49,7 @@ class BrokerCommandsTest {
     }
 
     private static RegisterBrokerRequest configured(int id, String clusterId) {
-        return RegisterBrokerRequest.builder()
+        return Controllers.heldAtFloor()
                 .brokerId(id)
                 .host("host")
                 .port(9092)
@@ -68,7 +68,7 @@ class BrokerCommandsTest {
     @Test
     void aBrokerMayComeBackElsewhere() {
         register(registration(1, 7));
-        RegisterBrokerRequest moved = RegisterBrokerRequest.builder()
+        RegisterBrokerRequest moved = Controllers.heldAtFloor()
                 .brokerId(1)
                 .incarnation(8)
                 .clusterId(controller.image().clusterId())
@@ -182,7 +182,7 @@ class BrokerCommandsTest {
     }
 
     private static RegisterBrokerRequest withDirectories(UUID... directories) {
-        return RegisterBrokerRequest.builder()
+        return Controllers.heldAtFloor()
                 .brokerId(5)
                 .incarnation(7)
                 .host("h")
@@ -250,7 +250,7 @@ class BrokerCommandsTest {
     }
 
     private static RegisterBrokerRequest withCluster(String clusterId) {
-        return RegisterBrokerRequest.builder()
+        return Controllers.heldAtFloor()
                 .brokerId(3)
                 .incarnation(9)
                 .clusterId(clusterId)

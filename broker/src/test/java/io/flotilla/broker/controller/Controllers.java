@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.TestLiveness;
@@ -97,8 +98,15 @@ public final class Controllers {
         run(machine -> machine.registerBroker(registration(id, 100)));
     }
 
-    public static RegisterBrokerRequest registration(int id, long incarnation) {
+    /** Starts the registration of a broker of this release that holds the feature levels. */
+    public static RegisterBrokerRequest.Builder heldAtFloor() {
         return RegisterBrokerRequest.builder()
+                .features(FeatureSupport.ofThisRelease(true).toList(RegisterBrokerRequest.Feature::new))
+                .holdsLevels(true);
+    }
+
+    public static RegisterBrokerRequest registration(int id, long incarnation) {
+        return heldAtFloor()
                 .brokerId(id)
                 .incarnation(incarnation)
                 .clusterId(null)

@@ -8,26 +8,35 @@ import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
+import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RegisterBrokerResponse;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesRequest.Update;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pcollections.TreePMap;
 
 /** When feature levels rise, and who may join afterwards. Brokers 0 to 2 vote; broker 0 leads. */
 class FeatureUpgradesTest {
-    private static final FeatureSupport OLD = FeatureSupport.NONE;
+    private static final FeatureSupport OLD =
+            new FeatureSupport(TreePMap.singleton("flotilla.version", FormatGate.FLOOR), false);
     private static final FeatureSupport NEW = FeatureSupport.ofThisRelease(false);
     private static final FeatureSupport HOLDING = FeatureSupport.ofThisRelease(true);
     private static final int HIGHEST = Feature.FORMAT.highest();
+    private static final FeatureLevels AT_FLOOR = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, FormatGate.FLOOR));
     private static final Update RAISE = update("flotilla.version", HIGHEST, 1);
 
     private final Controllers controller =
@@ -37,22 +46,22 @@ class FeatureUpgradesTest {
     @Test
     void aNewClusterRisesWithTheRegistrationOfItsLastVoter() {
         start(NEW, NEW);
-        assertThat(levels()).as("broker 2 may be old").isEqualTo(FeatureLevels.INITIAL);
+        assertThat(levels()).as("broker 2 may be old").isEqualTo(AT_FLOOR);
         assertThat(refusal(RAISE)).contains("Broker 2 has not registered yet");
 
         register(2, NEW);
         assertThat(levels().areHighest()).isTrue();
-        assertThat(levels().epoch()).isEqualTo(1);
+        assertThat(levels().epoch()).isEqualTo(2);
 
         register(2, NEW);
-        assertThat(levelsAfterAutomaticUpgrade().epoch()).isEqualTo(1);
+        assertThat(levelsAfterAutomaticUpgrade().epoch()).isEqualTo(2);
     }
 
     @Test
     void anOldBrokerKeepsTheLevelsDownUntilItIsUpgraded() {
         start(NEW, OLD, NEW);
-        assertThat(levelsAfterAutomaticUpgrade()).isEqualTo(FeatureLevels.INITIAL);
-        assertThat(refusal(RAISE)).contains("Broker 1 supports only levels up to 1");
+        assertThat(levelsAfterAutomaticUpgrade()).isEqualTo(AT_FLOOR);
+        assertThat(refusal(RAISE)).contains("Broker 1 supports only levels up to " + FormatGate.FLOOR);
 
         register(1, NEW);
         assertThat(levels().formatVersion()).isEqualTo(HIGHEST);
@@ -63,7 +72,7 @@ class FeatureUpgradesTest {
         register(3, OLD);
         controller.live.disconnected(3);
         start(NEW, NEW, NEW);
-        assertThat(levelsAfterAutomaticUpgrade()).isEqualTo(FeatureLevels.INITIAL);
+        assertThat(levelsAfterAutomaticUpgrade()).isEqualTo(AT_FLOOR);
 
         controller.run(machine -> machine.unregisterBroker(new UnregisterBrokerRequest(3)));
         assertThat(levelsAfterAutomaticUpgrade().formatVersion()).isEqualTo(HIGHEST);
@@ -72,24 +81,45 @@ class FeatureUpgradesTest {
     @Test
     void oneBrokerHoldsTheLevelsOfAllUntilAnOperatorRaisesThem() {
         start(NEW, HOLDING, NEW);
-        assertThat(levelsAfterAutomaticUpgrade()).isEqualTo(FeatureLevels.INITIAL);
+        assertThat(levelsAfterAutomaticUpgrade()).isEqualTo(AT_FLOOR);
 
         assertThat(ask(true, RAISE).errorCode()).isZero();
-        assertThat(levels()).as("after a dry run").isEqualTo(FeatureLevels.INITIAL);
+        assertThat(levels()).as("after a dry run").isEqualTo(AT_FLOOR);
 
         assertThat(ask(false, RAISE).results())
                 .containsExactly(new UpdateFeaturesResponse.Result("flotilla.version", (short) 0, null));
         assertThat(levels().formatVersion()).isEqualTo(HIGHEST);
     }
 
-    @Test
-    void theTransactionVersionWaitsForTheFormatVersion() {
-        start(HOLDING, HOLDING, HOLDING);
-        Update transactions = update("transaction.version", 2, 1);
-        assertThat(refusal(transactions)).contains("need flotilla.version=2");
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 7})
+    void theLeaderOfAnOldClusterRecordsTheFloorDespiteHoldsAndOldRegistrations(int stored) {
+        List<Message> history = new ArrayList<>();
+        history.add(ClusterIdRecord.builder().clusterId("old").build());
+        history.add(ClusterBrokerRecord.builder()
+                .brokerId(1)
+                .host("b")
+                .port(1)
+                .holdsLevels(true)
+                .build());
+        if (stored > 1) {
+            history.add(
+                    FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, stored)).toRecord());
+        }
+        controller.run(machine ->
+                new Outcome<>(history.stream().map(RecordType::encode).toList(), ""));
+        assertThat(levels().formatVersion()).isEqualTo(FormatGate.FLOOR);
 
-        assertThat(ask(false, transactions, RAISE).errorCode()).isZero();
-        assertThat(levels().level(Feature.TRANSACTIONS)).isEqualTo(2);
+        controller.machine.loaded();
+        controller.runTimer();
+
+        assertThat(levels().finalized()).isEqualTo(AT_FLOOR.finalized());
+    }
+
+    @Test
+    void aBrokerBelowTheFloorCannotFoundACluster() {
+        assertThat(register(0, FeatureSupport.NONE).errorMessage())
+                .contains("Broker 0 is too old", "flotilla.version=" + FormatGate.FLOOR, "only levels up to 1");
     }
 
     @Test
@@ -97,7 +127,7 @@ class FeatureUpgradesTest {
         start(NEW, OLD, NEW);
         int records = controller.log.size();
         UpdateFeaturesResponse response =
-                ask(false, update("flotilla.version", 1, 1), update("metadata.version", 30, 1));
+                ask(false, update("flotilla.version", FormatGate.FLOOR, 1), update("metadata.version", 30, 1));
         assertThat(response.errorCode()).isZero();
         assertThat(controller.log).hasSize(records);
     }
@@ -109,7 +139,7 @@ class FeatureUpgradesTest {
         assertThat(refusal(RAISE)).contains("Broker 1 has not registered yet");
 
         register(1, OLD);
-        assertThat(refusal(RAISE)).contains("Broker 1 supports only levels up to 1");
+        assertThat(refusal(RAISE)).contains("Broker 1 supports only levels up to " + FormatGate.FLOOR);
     }
 
     @Test
@@ -125,7 +155,8 @@ class FeatureUpgradesTest {
         RegisterBrokerResponse response = register(3, OLD);
         assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         assertThat(response.errorMessage())
-                .contains("Broker 3 is too old", "flotilla.version=" + HIGHEST, "only levels up to 1");
+                .contains(
+                        "Broker 3 is too old", "flotilla.version=" + HIGHEST, "only levels up to " + FormatGate.FLOOR);
         assertThat(controller.image().brokers()).doesNotContainKey(3);
     }
 
@@ -151,7 +182,7 @@ class FeatureUpgradesTest {
         start(HOLDING, HOLDING, HOLDING);
         assertThat(refusal(RAISE, update("no.such.version", 1, 1))).contains("no.such.version");
         assertThat(refusal(update("flotilla.version", HIGHEST, 2))).contains("not a downgrade");
-        assertThat(levels()).isEqualTo(FeatureLevels.INITIAL);
+        assertThat(levels()).isEqualTo(AT_FLOOR);
     }
 
     @ParameterizedTest

@@ -9,7 +9,6 @@ import io.flotilla.broker.metadata.TestLiveness;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -39,7 +38,7 @@ class TopicsOnDiskTest {
                         new TopicDefaults(state, config, List.of(GroupCoordinators.topic(config))),
                         new SplittableRandom(1),
                         () -> List.of(logs))
-                .register(RegisterBrokerRequest.builder()
+                .register(Controllers.heldAtFloor()
                         .brokerId(broker)
                         .incarnation(5)
                         .clusterId(CLUSTER)

@@ -260,12 +260,6 @@ class MetadataSnapshotTest {
     }
 
     @Test
-    void noSnapshotIsDueAtFormatVersionOne() {
-        assertThat(Log.atFormatVersion(1).leader.isSnapshotDue(1, 1, 100)).isFalse();
-        assertThat(Log.atFormatVersion(2).leader.isSnapshotDue(1, 1, 100)).isTrue();
-    }
-
-    @Test
     void aSnapshotIsDueOnceTheChangesOutweighTheLimitAndTheLastSnapshot() {
         Log log = Log.atFormatVersion(2);
         log.snapshot();

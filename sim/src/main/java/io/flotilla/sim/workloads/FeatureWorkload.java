@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeatureWorkload implements Workload {
     private static final int TIMEOUT_MS = 2_000;
     private static final int POLL_MS = 150;
-    private static final int HELD_FORMAT = 8;
+
     private static final ApiVersionsRequest API_VERSIONS = new ApiVersionsRequest("simulator", "1", null, -1);
 
     private final SimClient client;
@@ -98,7 +98,7 @@ public final class FeatureWorkload implements Workload {
         String reports = "broker " + broker + " reports format version " + version + " in feature epoch " + epoch;
         Long epochBefore = epochsByBroker.put(broker, epoch);
         Integer versionBefore = versionsByEpoch.put(epoch, version);
-        if (held && version > HELD_FORMAT) {
+        if (held && version > Feature.FORMAT.lowest()) {
             client.world().fail(reports + ", although the levels are held", null);
         } else if (epochBefore != null && epochBefore > epoch) {
             client.world().fail(reports + " after epoch " + epochBefore, null);

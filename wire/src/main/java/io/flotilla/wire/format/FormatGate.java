@@ -104,6 +104,9 @@ public enum FormatGate {
     /** Every broker gives a built-in dead-letter topic the ACLs of its source, and hides it from pattern subscribers. */
     BUILT_IN_DEAD_LETTERS(9);
 
+    /** The oldest format version that a broker writes or speaks: the previous release's. Older data has readers and one migration. */
+    public static final int FLOOR = 8;
+
     private final int since;
 
     FormatGate(int since) {

@@ -6,6 +6,7 @@ import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
 import io.flotilla.broker.api.internal.RegisterBrokerHandler;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.controller.Controllers;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.controller.budget.MetadataBudget;
 import io.flotilla.broker.coordinator.LedPartition;
@@ -33,7 +34,6 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
-import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RegisterBrokerResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -113,8 +113,8 @@ public final class AdminFixture {
     private void register(int id) {
         RegisterBrokerResponse response = ask(
                 new RegisterBrokerHandler(leader),
-                0,
-                RegisterBrokerRequest.builder()
+                ApiKey.REGISTER_BROKER.highestVersion(),
+                Controllers.heldAtFloor()
                         .brokerId(id)
                         .incarnation(100)
                         .host("host-" + id)
