@@ -9,7 +9,6 @@ import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -165,25 +164,6 @@ class BackupCommandsTest extends CommandFixture {
 
         cluster = new ConsoleFixture(Files.createDirectory(dir.resolve("new")), false, properties);
         assertThat(output("cluster restore") + err()).contains("An outside registry may reuse");
-    }
-
-    @Test
-    void aRestoreNamesThePropertyThatKeepsANewClusterInTheFirstFormat() throws Exception {
-        String store = Files.createDirectory(dir.resolve("store")).toUri().toString();
-        Map<String, String> properties = new HashMap<>(Map.of(
-                "remote.log.storage.system.enable", "true",
-                "remote.storage.url", store,
-                "remote.storage.backup.interval.ms", "50"));
-        cluster = new ConsoleFixture(Files.createDirectory(dir.resolve("lost")), false, properties);
-        output("topic create orders -p 1 -c backup.enable=true");
-        produce("orders");
-        awaitCaughtUp();
-        cluster.close();
-
-        properties.put("feature.auto.upgrade.enable", "false");
-        cluster = new ConsoleFixture(Files.createDirectory(dir.resolve("new")), false, properties);
-        assertThat(run("cluster restore --yes")).isOne();
-        assertThat(err()).contains("the cluster is at 1", "feature.auto.upgrade.enable=false");
     }
 
     @Test

@@ -180,6 +180,10 @@ public final class FakeKafka implements AutoCloseable {
         }
         return ApiVersionsResponse.builder()
                 .supportedFeatures(features)
+                .finalizedFeatures(features.stream()
+                        .map(feature -> new ApiVersionsResponse.FinalizedFeature(
+                                feature.name(), feature.maxVersion(), feature.maxVersion()))
+                        .toList())
                 .errorCode(known ? ErrorCode.NONE.code() : ErrorCode.UNSUPPORTED_VERSION.code())
                 .apiKeys(offered)
                 .build();

@@ -21,7 +21,6 @@ public enum FormatGate {
 
     ABORT_INDEX_FILES(4),
     PURGE_MARKS_FILE(4),
-    ADDRESS_TICKETS(4),
     CERTIFICATE_LOGINS(4),
     CLIENT_METRICS(4),
     DELETION_PROTECTION(4),
@@ -35,7 +34,6 @@ public enum FormatGate {
     STREAMS_EXTENSIONS(4),
 
     DELAYED_OBJECT_DELETION(5),
-    EXPLAIN_ACCESS(5),
     ICEBERG_TABLES(5),
     PARTITION_METADATA_CONFIGURATION(5),
     /** An older metadata leader would miss a group's denials in forwarded requests. */
@@ -61,7 +59,6 @@ public enum FormatGate {
     /** Both journal files exist, begin with a frame, and continue after the newest lap's last frame. */
     REQUIRED_REDO_JOURNAL(6),
     SETTINGS_OF_FORMAT_6(6),
-    RESTORE_CHECKS(6),
     /** Retention asks every broker for the positions of groups. */
     READER_SURVEYS(6),
     /** Every leader spares the objects that undo lists and loans name, and every replica can download a rescued history. */

@@ -91,8 +91,7 @@ final class GroupDeleteCommand implements Runnable {
         List<Listed> all = groups.list();
         Groups.IdleTimes known = groups.idleTimes();
         if (minIdle != null && !known.missingBrokers().isEmpty()) {
-            throw new CommandException("brokers " + known.missingBrokers()
-                    + " did not report idle times; try again, or upgrade them if they run 0.3.0 or older");
+            throw new CommandException("brokers " + known.missingBrokers() + " did not report idle times; try again");
         }
         Map<String, Duration> idleTimes = known.byGroup();
         List<Listed> selected = all.stream()

@@ -27,9 +27,7 @@ final class MirroredRedrives {
         List<Groups.Listed> redrives = groups.stream()
                 .filter(group -> RedriveGroups.includes(group.id()))
                 .toList();
-        if (redrives.isEmpty()
-                || !new Groups(client).listsAll()
-                || new Mirrors(client).obstacle().isPresent()) {
+        if (redrives.isEmpty() || !new Groups(client).listsAll() || !new Mirrors(client).isSupported()) {
             return Set.of();
         }
         List<MirrorLink> links = new Mirrors(client).status().links();

@@ -191,7 +191,7 @@ final class RecoveryFormat {
                 "Start old brokers one at a time while this one runs: an old majority could elect a leader of its own.");
         out.println("Older settings may be back. Check each topic's retention, cleanup.policy, tiering and backup.");
         out.println(
-                "From format version 6, retention and compaction are paused until you run: flotilla cluster config unset log.cleanup.paused");
+                "Retention and compaction are paused until you run: flotilla cluster config unset log.cleanup.paused");
         out.flush();
     }
 

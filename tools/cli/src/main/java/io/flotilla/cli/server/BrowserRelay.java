@@ -17,12 +17,4 @@ public record BrowserRelay(
                 ? broker.vouchForAddress(ticket, address, timeoutMs)
                 : broker.vouchForUser(ticket, address, user, timeoutMs);
     }
-
-    /** During an upgrade the console keeps working, unless that would bypass an ACL or act with the broker's certificate. */
-    @Override
-    public boolean allowsOlderBrokers() {
-        return user == null
-                && broker.image().acls().all().stream()
-                        .allMatch(acl -> acl.hosts().isAny());
-    }
 }

@@ -8,7 +8,6 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.restore.Restore;
 import io.flotilla.client.restore.RestoreRisk;
 import io.flotilla.client.restore.SavedTopics;
-import io.flotilla.wire.format.FormatGate;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -130,18 +129,6 @@ public final class RestoreOptions {
         try (KafkaClient client = connect.get();
                 ProgressLine line = new ProgressLine(err, Terminal.shows("stderr"))) {
             SavedTopics saved = SavedTopics.read(client, topic);
-            if (beforeRecovery && !FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(saved.formatVersion())) {
-                throw new CommandException("--before-recovery needs a cluster at format version "
-                        + FormatGate.SUPERSEDED_GENERATIONS.since());
-            }
-            if (supersededAt != null && !FormatGate.SUPERSEDED_HISTORIES.isOpenAt(saved.formatVersion())) {
-                throw new CommandException(
-                        "--superseded-at needs a cluster at format version " + FormatGate.SUPERSEDED_HISTORIES.since());
-            }
-            if (keepExpired && !saved.hasChecks()) {
-                throw new CommandException(
-                        "--keep-expired needs a cluster at format version " + FormatGate.RESTORE_CHECKS.since());
-            }
             saved.problems().forEach(problem -> line.note("warning: " + problem));
             long start = System.nanoTime();
             restore = new Restore(

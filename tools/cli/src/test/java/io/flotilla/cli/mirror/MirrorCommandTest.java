@@ -27,7 +27,7 @@ class MirrorCommandTest extends CommandFixture {
 
     @BeforeEach
     void start() throws IOException {
-        kafka = new FakeKafka().topic("orders", 2).supports("flotilla.version", 4);
+        kafka = new FakeKafka().topic("orders", 2).supports("flotilla.version", 8);
         kafka.on(ApiKey.ALTER_MIRROR, AlterMirrorRequest.class, request -> AlterMirrorResponse.builder()
                 .sourceClusterId("kafka-id")
                 .topics(List.of("orders"))
@@ -66,13 +66,12 @@ class MirrorCommandTest extends CommandFixture {
     }
 
     @Test
-    void anOlderBrokerIsNotAsked() {
-        kafka.supports("flotilla.version", 3);
+    void aClusterAtAnOlderFormatIsNotChanged() {
+        kafka.supports("flotilla.version", 7);
 
         assertThat(mirror("pause old")).isEqualTo(1);
-        assertThat(mirror("status")).isEqualTo(1);
 
-        assertThat(err()).contains("this broker cannot mirror: it is not Flotilla 0.3.0 or newer");
+        assertThat(err()).contains("needs a Flotilla cluster at format version 8 or newer");
         assertThat(kafka.requests(AlterMirrorRequest.class)).isEmpty();
     }
 

@@ -2,9 +2,8 @@ package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ExplainAccessRequest;
 import io.flotilla.wire.message.ExplainAccessResponse;
 import org.jspecify.annotations.NullMarked;
@@ -30,23 +29,11 @@ public final class AccessExplainer {
 
     public ExplainAccessResponse explain(ExplainAccessRequest request) {
         return client.retrying(() -> {
-            requireSupport();
+            ClusterFormat.require(client);
             ExplainAccessResponse response = client.call(request);
             client.check(
                     response.errorCode(), "explaining ACLs", response.errorMessage(), Operation.DESCRIBE.onCluster());
             return response;
         });
-    }
-
-    private void requireSupport() {
-        ApiVersionsRequest request = ApiVersionsRequest.builder()
-                .clientSoftwareName("flotilla")
-                .clientSoftwareVersion("1")
-                .build();
-        if (client.call(request).supportedFeatures().stream()
-                .noneMatch(feature -> feature.name().equals("flotilla.version")
-                        && FormatGate.EXPLAIN_ACCESS.isOpenAt(feature.maxVersion()))) {
-            throw ClientException.fatal("this broker cannot explain access: that needs a Flotilla newer than 0.3.0");
-        }
     }
 }

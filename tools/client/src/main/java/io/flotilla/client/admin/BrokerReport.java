@@ -6,7 +6,6 @@ import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.tables.IcebergTable;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiRequest;
@@ -56,10 +55,8 @@ final class BrokerReport {
     BrokerReport(KafkaClient client, BrokerProbe probe, boolean brief) {
         this.probe = probe;
         replicas = ReplicaReports.describe(client, probe, new DescribeReplicasRequest(null, brief));
-        Optional<DescribeBrokerStatusResponse> reported = probe.supportsFormat(FormatGate.BROKER_STATUS.since())
-                ? ask(DescribeBrokerStatusRequest.builder().build())
-                : Optional.empty();
-        status = reported.filter(response -> response.errorCode() == ErrorCode.NONE.code())
+        status = ask(DescribeBrokerStatusRequest.builder().build())
+                .filter(response -> response.errorCode() == ErrorCode.NONE.code())
                 .orElse(DescribeBrokerStatusResponse.builder()
                         .links(Reachability.linksOf(replicas))
                         .build());

@@ -81,7 +81,7 @@ public final class Quotas {
                 .orElseGet(() -> new Visible(list(entity, false), false));
     }
 
-    /** Empty from Kafka and from releases up to 0.5.0, which close the connection. */
+    /** Empty from Kafka, which closes the connection. */
     private Optional<DescribeOwnQuotasResponse> own(String clientId) {
         try {
             DescribeOwnQuotasResponse response = client.call(new DescribeOwnQuotasRequest(clientId));

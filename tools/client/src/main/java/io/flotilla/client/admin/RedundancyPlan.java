@@ -123,7 +123,6 @@ public record RedundancyPlan(
         if (rebalances) {
             new Balancing(client).rebalance(false, false);
         }
-        // Last, because a cluster below format version 6 refuses only this.
         if (raisesDefault) {
             new BrokerConfigs(client).alter(null, RAISE_DEFAULT, false);
         }

@@ -4,7 +4,6 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import io.flotilla.wire.message.DescribeTopicRulesRequest;
@@ -39,11 +38,9 @@ public record TopicRuleUse(DescribeTopicRulesResponse.Rule rule, long storedByte
                 .values());
     }
 
-    /** Asks the metadata leader once. A release without totals has no use to report. */
+    /** Asks the metadata leader once. */
     static List<DescribeTopicRulesResponse.Rule> rules(KafkaClient client, BrokerProbe leader) {
-        return leader.supportsFormat(FormatGate.TOPIC_RULE_EXTENSIONS.since())
-                ? rules(client, leader.ask(REQUEST))
-                : List.of();
+        return rules(client, leader.ask(REQUEST));
     }
 
     private static List<DescribeTopicRulesResponse.Rule> rules(

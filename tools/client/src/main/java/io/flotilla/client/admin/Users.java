@@ -2,6 +2,7 @@ package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
@@ -72,6 +73,7 @@ public final class Users {
 
     /** Gives each user exactly these credentials. Each user changes atomically, and a failed call can be repeated. Only for Flotilla. */
     public void importCredentials(Map<String, List<StoredCredential>> users) {
+        client.retry(() -> ClusterFormat.require(client));
         Map<String, List<ScramMechanism>> existing = list();
         List<Deletion> deletions = new ArrayList<>();
         List<Upsertion> upsertions = new ArrayList<>();
@@ -93,15 +95,7 @@ public final class Users {
     }
 
     private void importBatch(List<Deletion> deletions, List<Upsertion> upsertions) {
-        try {
-            alter(new AlterUserScramCredentialsRequest(deletions, upsertions), "importing users");
-        } catch (ClientException e) {
-            // The credentials are valid, so a broker has skipped the tagged keys.
-            throw e.error() == ErrorCode.UNACCEPTABLE_CREDENTIAL
-                    ? ClientException.fatal(
-                            "importing users needs a Flotilla newer than 0.4.0; upgrade all brokers first")
-                    : e;
-        }
+        alter(new AlterUserScramCredentialsRequest(deletions, upsertions), "importing users");
     }
 
     /** Deletes all credentials of a user, and returns whether there were any. */

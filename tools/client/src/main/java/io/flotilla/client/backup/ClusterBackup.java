@@ -56,7 +56,7 @@ public record ClusterBackup(
             "Nothing is saved, because this cluster has no object store. Set remote.log.storage.system.enable=true and"
                     + " remote.storage.url on every broker.";
 
-    /** Asks every broker. Throws {@link ClientException} if none answers, or one of 0.5.0 denies the request. */
+    /** Asks every broker. Throws {@link ClientException} if none answers, or one denies the request. */
     public static ClusterBackup read(KafkaClient client) {
         return read(client, true);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param idleMs since the last request
  * @param sentBytes what the client sent to the brokers
  * @param sentBytesPerSecond null, like the other rate, unless somebody also listed clients in the last half minute
- * @param racks that its fetches name; brokers of older releases do not say
+ * @param racks that its fetches name
  */
 public record Client(
         Names names,

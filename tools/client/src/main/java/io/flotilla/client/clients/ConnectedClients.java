@@ -5,7 +5,6 @@ import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientMetricsResponse;
@@ -99,10 +98,6 @@ public final class ConnectedClients {
     private <T> Found<T> askAll(String what, Function<BrokerProbe, Answer<T>> question) {
         BrokerSurvey<Answer<T>> survey = client.brokers().askAll(probe -> {
             String doing = "reading the clients of broker " + probe.id();
-            // Private APIs are not announced, and an unknown one closes the connection. These came with telemetry.
-            if (!probe.offers(ApiKey.GET_TELEMETRY_SUBSCRIPTIONS)) {
-                throw ClientException.olderRelease(doing + ": its release cannot list clients");
-            }
             Answer<T> answer = question.apply(probe);
             if (answer.errorCode() == ErrorCode.THROTTLING_QUOTA_EXCEEDED.code()) {
                 throw ClientException.network(doing + ": it is busy");

@@ -2,7 +2,6 @@ package io.flotilla.client.connection;
 
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.Frames;
@@ -166,13 +165,6 @@ public final class BrokerConnection implements AutoCloseable {
 
     /** Comes before the login, so that the broker records a failed one with the relayed address too. */
     private void relay(Relay relay, int timeoutMs) {
-        if (!supportsFormat(FormatGate.ADDRESS_TICKETS.since())) {
-            if (relay.allowsOlderBrokers()) {
-                return;
-            }
-            throw lost(
-                    "its release cannot apply ACLs by host to the browser's address; upgrade it, or use the command line");
-        }
         AddressTicketResponse ticket = call(new AddressTicketRequest(), AddressTicketResponse.class, timeoutMs);
         try {
             relay.vouch(ticket, timeoutMs)
@@ -234,8 +226,12 @@ public final class BrokerConnection implements AutoCloseable {
     }
 
     /** Whether the broker's release knows a format version, whatever the cluster's level. */
-    public boolean supportsFormat(int version) {
-        return versions.supports("flotilla.version", version);
+    boolean supportsFormat(int version) {
+        return versions.supports(ClusterFormat.FEATURE, version);
+    }
+
+    public boolean isFlotilla() {
+        return supportsFormat(1);
     }
 
     boolean offers(ApiKey api) {

@@ -99,16 +99,6 @@ public final class BrokerProbe {
         return failure.retriable() && !failure.isTimeout();
     }
 
-    /** Whether the broker offers an API in a version that is known here. */
-    public boolean offers(ApiKey api) {
-        return connection().offers(api);
-    }
-
-    /** Whether the broker's release knows this format version, whatever the cluster's level. */
-    public boolean supportsFormat(int version) {
-        return connection().supportsFormat(version);
-    }
-
     private boolean isOpen() {
         return connection != null && connection.isOpen();
     }

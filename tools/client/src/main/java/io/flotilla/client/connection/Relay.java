@@ -9,7 +9,4 @@ import org.jspecify.annotations.NullMarked;
 public interface Relay {
     /** Tells the broker that issued the ticket which address its connection acts from. The future fails unless the broker agrees. */
     CompletableFuture<?> vouch(AddressTicketResponse ticket, int timeoutMs);
-
-    /** Whether the client may use a broker of an older release, which sees the client's own address. */
-    boolean allowsOlderBrokers();
 }

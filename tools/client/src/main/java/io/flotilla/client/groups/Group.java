@@ -60,7 +60,7 @@ public record Group(
      * @param offset the committed offset; for a share group, the first offset that is not finished
      * @param firstUnread the offset of the first record that the group has yet to read, or the end
      * @param start the log start offset
-     * @param stable the last stable offset; null also if {@code lag} is an estimate, as with a broker of an older release
+     * @param stable the last stable offset; null also if {@code lag} is an estimate
      * @param end the high watermark; null if no leader answered
      * @param lag the offsets from the first unread record to the end. Without a commit, only records since the group began to read count; if there
      *     are only older ones, the lag is unknown

@@ -81,7 +81,7 @@ public record GroupHistory(
         }
     }
 
-    /** Asks the coordinator; empty if it runs Kafka or a release up to 0.5.0. Failures are {@link ClientException}s. */
+    /** Asks the coordinator; empty if it runs Kafka. Failures are {@link ClientException}s. */
     public static Optional<GroupHistory> of(KafkaClient client, String group) {
         return client.brokers().askCoordinator(group, coordinator -> {
             DescribeGroupHistoryResponse response;

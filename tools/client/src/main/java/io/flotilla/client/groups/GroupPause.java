@@ -27,7 +27,6 @@ public final class GroupPause {
     private static final String PAUSED = "paused";
     private static final String PAUSED_UNTIL = "paused.until.ms";
     private static final long POLL_MS = 250;
-    private static final short FORMAT_VERSION = 6;
 
     /** How long a group stays paused after its live seek was interrupted. */
     private static final long LEASE_MS = 60_000;
@@ -91,7 +90,7 @@ public final class GroupPause {
         try {
             return Optional.of(ask()).filter(DescribeGroupPauseResponse::paused);
         } catch (ClientException e) {
-            return Optional.empty(); // Kafka and older releases do not know the request.
+            return Optional.empty(); // Kafka does not know the request.
         }
     }
 
@@ -254,9 +253,8 @@ public final class GroupPause {
     }
 
     private DescribeGroupPauseResponse askBroker(int broker) {
-        if (!client.connection(broker).supportsFormat(FORMAT_VERSION)) {
-            throw ClientException.fatal(
-                    "broker " + broker + " cannot pause groups; that needs a Flotilla release after 0.4.0");
+        if (!client.connection(broker).isFlotilla()) {
+            throw ClientException.fatal("broker " + broker + " cannot pause groups: it is not Flotilla");
         }
         return client.call(broker, new DescribeGroupPauseRequest(id));
     }

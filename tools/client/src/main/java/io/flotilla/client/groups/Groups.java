@@ -84,8 +84,8 @@ public final class Groups {
     /**
      * How long each group without members has been unused.
      *
-     * @param copied those that a mirror link has copied, and that this cluster has not used; releases up to 0.5.0 name none
-     * @param missingBrokers those that did not answer, as releases up to 0.3.0 do not
+     * @param copied those that a mirror link has copied, and that this cluster has not used
+     * @param missingBrokers those that did not answer
      */
     public record IdleTimes(Map<String, Duration> byGroup, Set<String> copied, List<Integer> missingBrokers) {}
 

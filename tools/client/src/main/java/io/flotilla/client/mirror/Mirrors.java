@@ -4,13 +4,11 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerSurvey;
+import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.ClusterRights;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
-import io.flotilla.wire.message.ApiVersionsRequest;
-import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.MetadataResponse;
@@ -24,13 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes and describes mirror links. Methods throw {@link ClientException} when they fail. For one thread. */
 public final class Mirrors {
-    private static final String FORMAT_FEATURE = "flotilla.version";
     private static final DescribeMirrorsRequest ALL_LINKS = new DescribeMirrorsRequest(null, false);
-    private static final ApiVersionsRequest VERSIONS = ApiVersionsRequest.builder()
-            .clientSoftwareName("flotilla")
-            .clientSoftwareVersion("1")
-            .build();
-
     private final KafkaClient client;
 
     public Mirrors(KafkaClient client) {
@@ -90,9 +82,7 @@ public final class Mirrors {
     /** Changes a link, or with {@code dryRun} only checks the change. The response names the topics concerned. */
     public AlterMirrorResponse alter(String link, Action action, Selection selection, boolean dryRun) {
         requireSupport();
-        if (action == Action.END_TRIAL) {
-            client.retry(this::requireTrials);
-        }
+        client.retry(() -> ClusterFormat.require(client));
         AlterMirrorRequest request = new AlterMirrorRequest(
                 link,
                 action.code,
@@ -156,7 +146,7 @@ public final class Mirrors {
 
     /** Returns what a topic mirrors or mirrored. Empty also if the user lacks the right, or the cluster cannot mirror. */
     public Optional<Origin> origin(String topic) {
-        if (obstacle().isPresent() || !client.retrying(() -> ClusterRights.mayDescribe(client))) {
+        if (!isSupported() || !client.retrying(() -> ClusterRights.mayDescribe(client))) {
             return Optional.empty();
         }
         try {
@@ -176,7 +166,7 @@ public final class Mirrors {
 
     /** Returns the topics in which links copy the groups' offsets; none if the user may not see the links. */
     public Set<String> topicsWithCopiedGroups() {
-        if (obstacle().isPresent() || !client.retrying(() -> ClusterRights.mayDescribe(client))) {
+        if (!isSupported() || !client.retrying(() -> ClusterRights.mayDescribe(client))) {
             return Set.of();
         }
         return status().links().stream()
@@ -197,39 +187,14 @@ public final class Mirrors {
     }
 
     private void requireSupport() {
-        obstacle().ifPresent(why -> {
-            throw ClientException.fatal(why);
-        });
-    }
-
-    /** Returns why this cluster cannot mirror, if it cannot. An older broker would just close the connection. */
-    public Optional<String> obstacle() {
-        return obstacle(client.retrying(() -> client.call(VERSIONS)));
-    }
-
-    /** Asks once. An older broker would close the connection on a report. */
-    void requireTrials() {
-        if (client.call(VERSIONS).finalizedFeatures().stream()
-                .noneMatch(feature -> feature.name().equals(FORMAT_FEATURE)
-                        && FormatGate.RETURN_STATUS.isOpenAt(feature.maxVersionLevel()))) {
-            throw ClientException.fatal("the cluster watches trials only from %s %d on; see docs/operate/upgrades.md"
-                    .formatted(FORMAT_FEATURE, FormatGate.RETURN_STATUS.since()));
+        if (!isSupported()) {
+            throw ClientException.fatal(
+                    "this broker cannot mirror: it is not Flotilla. Connect to the cluster that gets the copy");
         }
     }
 
-    static Optional<String> obstacle(ApiVersionsResponse broker) {
-        if (broker.supportedFeatures().stream()
-                .noneMatch(feature ->
-                        feature.name().equals(FORMAT_FEATURE) && FormatGate.MIRRORING.isOpenAt(feature.maxVersion()))) {
-            return Optional.of("this broker cannot mirror: it is not Flotilla 0.3.0 or newer."
-                    + " Connect to the cluster that gets the copy, or upgrade it; see docs/operate/upgrades.md");
-        }
-        return broker.finalizedFeatures().stream()
-                .filter(feature -> feature.name().equals(FORMAT_FEATURE)
-                        && !FormatGate.MIRRORING.isOpenAt(feature.maxVersionLevel()))
-                .findFirst()
-                .map(feature -> "mirroring needs %s %d, but the cluster is at %d."
-                                .formatted(FORMAT_FEATURE, FormatGate.MIRRORING.since(), feature.maxVersionLevel())
-                        + " Upgrade every broker and raise the level; see docs/operate/upgrades.md");
+    /** Whether the cluster has mirror links. Kafka would close the connection at a request about them. */
+    public boolean isSupported() {
+        return client.retrying(() -> ClusterFormat.isFlotilla(client));
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.client.mirror;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.ReportReturnRequest;
 import io.flotilla.wire.message.ReportReturnResponse;
@@ -171,7 +172,7 @@ public final class TrialReporter implements AutoCloseable {
     }
 
     private ReportReturnResponse call(ReturnEvent event) {
-        new Mirrors(client).requireTrials();
+        ClusterFormat.require(client);
         ReportReturnResponse response = client.call(new ReportReturnRequest(
                 link,
                 event.code(),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a share group's unfinished records are doing.
  *
- * @param partitions those whose leader answered; none from brokers up to 0.3.0
+ * @param partitions those whose leader answered
  * @param notes what an operator should know, a sentence each
  */
 public record Backlog(Map<TopicPartition, Counts> partitions, List<String> notes) {
@@ -51,7 +51,7 @@ public record Backlog(Map<TopicPartition, Counts> partitions, List<String> notes
         try {
             answers = client.call(new DescribeQueueRequest(group)).partitions();
         } catch (ClientException e) {
-            // An older release closes the connection.
+            // Kafka closes the connection.
             return UNKNOWN;
         }
         Map<TopicPartition, Counts> partitions = new TreeMap<>();

@@ -31,12 +31,9 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
 
     /** Costs a few requests to the store for each partition. */
     static BackupSummary read(SavedTopics saved, Source source, List<Topic> topics) {
-        List<DescribeSavedTopicResponse> all = saved.hasChecks()
-                ? topics.stream()
-                        .map(topic ->
-                                describe(saved.client(), topic, DescribeSavedTopicRequest.builder(), progress -> {}))
-                        .toList()
-                : List.of();
+        List<DescribeSavedTopicResponse> all = topics.stream()
+                .map(topic -> describe(saved.client(), topic, DescribeSavedTopicRequest.builder(), progress -> {}))
+                .toList();
         Set<UUID> own = saved.topics().stream()
                 .filter(topic -> Source.of(topic).equals(source))
                 .map(Topic::topicId)

@@ -13,7 +13,7 @@ public final class LongRequests {
     /**
      * Repeats a request for as long as the broker reports that it works on it. The client's time-out applies to each response.
      *
-     * @param progress reads the broker's report from a response; empty in the last one, and from releases up to 0.6.0
+     * @param progress reads the broker's report from a response; empty in the last one
      * @param check throws {@link io.flotilla.client.ClientException} for an error in the last response
      */
     public static <R extends ApiMessage> R call(

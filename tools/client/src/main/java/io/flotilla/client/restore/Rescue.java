@@ -3,7 +3,6 @@ package io.flotilla.client.restore;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.RefusalPhrases;
@@ -30,13 +29,8 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
      * @param from the id of a cluster, backup or topic; null if only one topic may match
      */
     public Topic choose(String name, @Nullable String from) {
-        if (!FormatGate.UNDO_LISTS.isOpenAt(restore.saved.formatVersion())) {
-            throw ClientException.fatal("--as needs a cluster at format version " + FormatGate.UNDO_LISTS.since());
-        } else if (supersededMs() != 0 && withDeleted) {
+        if (supersededMs() != 0 && withDeleted) {
             throw ClientException.fatal("--with-deleted cannot be combined with --before-recovery or --superseded-at");
-        } else if (supersededMs() != 0 && !FormatGate.SUPERSEDED_HISTORIES.isOpenAt(restore.saved.formatVersion())) {
-            throw ClientException.fatal("--as with --before-recovery needs a cluster at format version "
-                    + FormatGate.SUPERSEDED_HISTORIES.since());
         }
         List<Topic> found = SavedTopics.preferring(
                 SavedTopics.read(restore.client, name, true).topics().stream()
@@ -72,11 +66,6 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
             RestoreGuard.checkWithoutCut(restore, source);
         }
         RescueTopicResponse response = ask(source, restore.options.dryRun());
-        if ((retentionMs != -1 || retentionBytes != -1) && !response.limitsRetention()) {
-            restore.problems()
-                    .add(
-                            "brokers of release 0.5.0 or older ignore --config; set the retention with `flotilla topic alter`");
-        }
         if (response.tiered() && !source.own()) {
             restore.warnings()
                     .add("topic " + newName + " reads the objects of cluster " + source.clusterId()

@@ -7,7 +7,6 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.MetadataResponse;
@@ -164,9 +163,6 @@ public final class Restore {
         }
         Optional<Topic> topic =
                 saved.topicsOf(source).stream().filter(SavedTopics::isSchemas).findFirst();
-        if (topic.isEmpty() && !FormatGate.STATE_BACKUPS.isOpenAt(saved.formatVersion())) {
-            return Optional.empty();
-        }
         try {
             RestoreSchemasRequest request = new RestoreSchemasRequest(
                     source.clusterId(),

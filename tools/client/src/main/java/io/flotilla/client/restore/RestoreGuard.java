@@ -3,7 +3,6 @@ package io.flotilla.client.restore;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.CheckRestoreResponse;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
@@ -44,12 +43,6 @@ public final class RestoreGuard {
 
     /** Throws if there is a risk that the operator has not accepted. A dry run only warns. */
     public void check() {
-        if (!restore.saved.hasChecks()) {
-            restore.warnings()
-                    .add("ACLs, state topics and retention are not checked below format version "
-                            + FormatGate.RESTORE_CHECKS.since());
-            return;
-        }
         topics.forEach(this::inspect);
         refuseFindings();
     }
@@ -57,10 +50,8 @@ public final class RestoreGuard {
     /** Like {@link #check}, for a topic that returns under another name, and so with all saved records. */
     static void checkWithoutCut(Restore restore, Topic topic) {
         RestoreGuard guard = new RestoreGuard(restore, Scope.ONE_TOPIC, Map.of());
-        if (restore.saved.hasChecks()) {
-            guard.inspectCut(guard.describe(topic, /* withoutCut= */ true));
-            guard.refuseFindings();
-        }
+        guard.inspectCut(guard.describe(topic, /* withoutCut= */ true));
+        guard.refuseFindings();
     }
 
     private void refuseFindings() {
@@ -156,7 +147,7 @@ public final class RestoreGuard {
 
     /** Records the restore as finished, unless a step failed that repeating it can complete. */
     public void finish() {
-        if (scope == Scope.ONE_TOPIC || !restore.saved.hasChecks() || !restore.isFinished()) {
+        if (scope == Scope.ONE_TOPIC || !restore.isFinished()) {
             return;
         }
         for (Source source : topics.keySet()) {

@@ -2,9 +2,8 @@ package io.flotilla.client.restore;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Uuids;
+import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Cluster;
@@ -27,16 +26,11 @@ import org.jspecify.annotations.Nullable;
  * What this cluster could restore from its object store. Methods throw {@link ClientException}, also if a choice is not unique.
  *
  * @param problems about saved topics that cannot be read
- * @param formatVersion of this cluster
  * @param limited whether the user may only undo deletions in this cluster
  */
 public record SavedTopics(
-        KafkaClient client,
-        List<Topic> topics,
-        List<Cluster> clusters,
-        List<String> problems,
-        int formatVersion,
-        boolean limited) {
+        KafkaClient client, List<Topic> topics, List<Cluster> clusters, List<String> problems, boolean limited) {
+
     static final String SCHEMAS = "_schemas";
 
     private static final int MAX_NAMES = 5;
@@ -47,6 +41,7 @@ public record SavedTopics(
     }
 
     static SavedTopics read(KafkaClient client, @Nullable String name, boolean forRescue) {
+        client.retry(() -> ClusterFormat.require(client));
         // Revisions come in order, and the last one counts.
         Map<UUID, Topic> topics = new LinkedHashMap<>();
         Map<UUID, Cluster> clusters = new LinkedHashMap<>();
@@ -61,22 +56,12 @@ public record SavedTopics(
             cursor = page.cursor();
         } while (cursor != null);
         return new SavedTopics(
-                client,
-                List.copyOf(topics.values()),
-                List.copyOf(clusters.values()),
-                problems,
-                page.formatVersion(),
-                page.limited());
+                client, List.copyOf(topics.values()), List.copyOf(clusters.values()), problems, page.limited());
     }
 
     private static ListSavedTopicsResponse page(KafkaClient client, ListSavedTopicsRequest request) {
         return LongRequests.call(client, request, ListSavedTopicsResponse::progress, progress -> {}, response -> {
             boolean named = !request.name().isEmpty();
-            if (named && response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
-                throw ClientException.fatal(
-                        "restoring topic " + request.name()
-                                + ": not authorized: brokers of release 0.5.0 or older let only administrators restore, so ask an administrator to do this (CLUSTER_AUTHORIZATION_FAILED)");
-            }
             RestoreErrors.check(
                     client,
                     response.errorCode(),
@@ -134,11 +119,6 @@ public record SavedTopics(
                     .forEach(topic -> best.putIfAbsent(topic.name(), topic));
         }
         return List.copyOf(best.values());
-    }
-
-    /** Whether every broker can describe saved topics and check a restore. */
-    public boolean hasChecks() {
-        return FormatGate.RESTORE_CHECKS.isOpenAt(formatVersion);
     }
 
     /** A restore writes the schemas again, so their times say nothing. */

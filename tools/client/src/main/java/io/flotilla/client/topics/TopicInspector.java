@@ -63,7 +63,7 @@ final class TopicInspector {
 
     private record OwnSizes(DescribeTopicSizesResponse local, DescribeRemoteResponse remote) {}
 
-    /** For a user who may not describe the cluster. Kafka and releases up to 0.5.0 tell that user no sizes. */
+    /** For a user who may not describe the cluster. Kafka tells that user no sizes. */
     private void readOwnSizes(KafkaClient client, TopicDirectory directory, DescribeRemoteRequest remote) {
         var request = new DescribeTopicSizesRequest(remote.topicIds());
         BrokerSurvey<Optional<OwnSizes>> survey = client.brokers()

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytesPerSecond over the last 30 to 60 s
  * @param batches a writer's accepted batches, which hold {@code records}
  * @param idle since the last use; a reader that waits for records uses the topic
- * @param racks that a reader has named; brokers of older releases do not say
+ * @param racks that a reader has named
  * @param crossRackBytes the part of {@code bytes} that brokers outside the reader's rack served
  */
 public record TopicUser(

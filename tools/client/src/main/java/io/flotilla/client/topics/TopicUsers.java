@@ -76,11 +76,7 @@ public record TopicUsers(
     }
 
     private static DescribeTopicUsageResponse ask(BrokerProbe broker, String topic) {
-        var request = new DescribeTopicUsageRequest(topic);
-        // An older release closes the connection every time. A broker that has restarted closed only the first.
-        DescribeTopicUsageResponse response = broker.askIfSupported(request)
-                .or(() -> broker.askIfSupported(request))
-                .orElseThrow(() -> ClientException.olderRelease("it does not count a topic's users"));
+        DescribeTopicUsageResponse response = broker.ask(new DescribeTopicUsageRequest(topic));
         if (!isDenial(response)) {
             ClientException.check(response.errorCode(), "asking who uses topic " + topic, null);
         }

@@ -6,7 +6,6 @@ import io.flotilla.client.FakeKafka;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeClientsRequest;
-import io.flotilla.wire.message.GetTelemetrySubscriptionsRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +13,12 @@ import org.junit.jupiter.api.Test;
 
 class ConnectedClientsTest {
     @Test
-    void doesNotAskAnOlderBroker() throws IOException {
+    void namesABrokerThatLacksTheRequest() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 1)) {
+            kafka.on(ApiKey.DESCRIBE_CLIENTS, DescribeClientsRequest.class, request -> null);
             assertThat(gaps(kafka))
                     .containsExactly(
                             "broker 1 runs a release that cannot answer, so the list of clients may be incomplete");
-            assertThat(kafka.requests(DescribeClientsRequest.class)).isEmpty();
         }
     }
 
@@ -27,7 +26,7 @@ class ConnectedClientsTest {
     void namesABrokerThatClosesTheConnection() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 1)) {
             kafka.supports("flotilla.version", Short.MAX_VALUE);
-            kafka.on(ApiKey.GET_TELEMETRY_SUBSCRIPTIONS, GetTelemetrySubscriptionsRequest.class, request -> null);
+
             kafka.on(ApiKey.DESCRIBE_CLIENTS, DescribeClientsRequest.class, request -> null);
 
             assertThat(gaps(kafka))

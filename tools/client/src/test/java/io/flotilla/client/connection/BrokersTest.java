@@ -94,7 +94,8 @@ class BrokersTest {
             MetadataResponse cluster = client.metadata(List.of(), false);
             client.setTimeoutMs(200);
 
-            var survey = client.brokers().askAll(cluster, probe -> probe.offers(ApiKey.METADATA));
+            var survey =
+                    client.brokers().askAll(cluster, probe -> probe.connection().offers(ApiKey.METADATA));
 
             assertThat(survey.failures().get(2)).matches(ClientException::isTimeout);
         }

@@ -1,6 +1,5 @@
 package io.flotilla.client.connection;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.FakeKafka;
@@ -13,9 +12,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A client with a relay never falls back to its own address, unless the relay allows that. */
+/** A client with a relay never falls back to its own address. */
 class RelayTest {
-    private record WithoutLink(boolean allowsOlderBrokers) implements Relay {
+    private record WithoutLink() implements Relay {
         @Override
         public CompletableFuture<?> vouch(AddressTicketResponse ticket, int timeoutMs) {
             return CompletableFuture.failedFuture(new IOException("no link"));
@@ -23,35 +22,23 @@ class RelayTest {
     }
 
     @Test
-    void anOlderBrokerIsUsedOnlyIfTheRelayAllowsIt() throws IOException {
-        try (FakeKafka broker = supporting(3)) {
-            connect(broker, true);
-
-            assertThatThrownBy(() -> connect(broker, false)).hasMessageContaining("upgrade it");
-            assertThat(broker.requests(AddressTicketRequest.class)).isEmpty();
-        }
-    }
-
-    @Test
     void aBrokerThatDidNotGetTheAddressIsNotUsed() throws IOException {
-        try (FakeKafka broker = supporting(4)) {
-            assertThatThrownBy(() -> connect(broker, true))
+        try (FakeKafka broker = issuingTickets()) {
+            assertThatThrownBy(() -> connect(broker))
                     .hasMessageContaining("did not get the browser's address: no link");
         }
     }
 
-    private static FakeKafka supporting(int formatVersion) throws IOException {
+    private static FakeKafka issuingTickets() throws IOException {
         return new FakeKafka()
-                .supports("flotilla.version", formatVersion)
                 .on(
                         ApiKey.ADDRESS_TICKET,
                         AddressTicketRequest.class,
                         request -> new AddressTicketResponse(1, new UUID(1, 1)));
     }
 
-    private static void connect(FakeKafka broker, boolean allowsOlderBrokers) {
-        ClientProfile profile =
-                new ClientProfile("test", 1 << 20, ClientSecurity.PLAINTEXT, new WithoutLink(allowsOlderBrokers));
+    private static void connect(FakeKafka broker) {
+        ClientProfile profile = new ClientProfile("test", 1 << 20, ClientSecurity.PLAINTEXT, new WithoutLink());
         KafkaClient.connect(HostPort.parse(broker.bootstrap()), profile, 30_000).close();
     }
 }

@@ -5,7 +5,6 @@ import static io.flotilla.client.mirror.MirrorAnswers.link;
 import static io.flotilla.client.mirror.MirrorAnswers.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Topic;
 import java.util.List;
@@ -70,19 +69,6 @@ class MirrorReportsTest {
 
         assertThat(merge(List.of(other)).state()).isEqualTo("unknown");
         assertThat(merge(List.of(other, coordinator, other)).problem()).isEqualTo("refused");
-    }
-
-    @Test
-    void namesTheFormatLevelThatIsMissing() {
-        ApiVersionsResponse broker = ApiVersionsResponse.builder()
-                .supportedFeatures(
-                        List.of(new ApiVersionsResponse.SupportedFeature("flotilla.version", (short) 1, (short) 4)))
-                .finalizedFeatures(
-                        List.of(new ApiVersionsResponse.FinalizedFeature("flotilla.version", (short) 3, (short) 3)))
-                .build();
-
-        assertThat(Mirrors.obstacle(broker).orElseThrow())
-                .startsWith("mirroring needs flotilla.version 4, but the cluster is at 3.");
     }
 
     private static MirrorTopic merge(Topic... brokers) {

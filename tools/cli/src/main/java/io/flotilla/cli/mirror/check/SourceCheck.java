@@ -54,7 +54,7 @@ public final class SourceCheck {
         Source source = open(client, selected.topics(), versions);
         checkVersions(versions, source.findings());
         TopicChecks.run(source);
-        if (new Mirrors(client).obstacle().isEmpty()) {
+        if (new Mirrors(client).isSupported()) {
             TopicChecks.checkClosing(source);
         }
         SettingChecks.checkTopics(source, fraction -> progress.at(0.1 + 0.4 * fraction, "topic settings"));

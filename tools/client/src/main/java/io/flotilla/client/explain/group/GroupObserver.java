@@ -134,7 +134,7 @@ public final class GroupObserver {
         Map<TopicPartition, Long> held = new TreeMap<>();
         for (Track track : still) {
             Long offset = stable.get(track.partition());
-            // An older release's lag includes the marker that may lie between the group and the transaction.
+            // An estimated lag includes the marker that may lie between the group and the transaction.
             long markers = track.last().progress().stable() == null ? 1 : 0;
             if (offset != null
                     && offset >= track.position()
