@@ -3,8 +3,6 @@ package io.flotilla.cli.output;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
@@ -59,7 +57,6 @@ public final class Json {
 
         private static final JsonFactory FACTORY = new JsonFactoryBuilder()
                 .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-                .characterEscapes(new ControlEscapes())
                 .build();
 
         private final DefaultPrettyPrinter layout;
@@ -102,26 +99,6 @@ public final class Json {
             } else {
                 out.writeString(value.toString());
             }
-        }
-    }
-
-    /** Of the control characters, only line feed and tab have short escapes. Scripts may compare the text. */
-    private static final class ControlEscapes extends CharacterEscapes {
-        private static final long serialVersionUID = 1L;
-        private final int[] codes = standardAsciiEscapesForJSON();
-
-        ControlEscapes() {
-            codes['\b'] = codes['\f'] = codes['\r'] = ESCAPE_STANDARD;
-        }
-
-        @Override
-        public int[] getEscapeCodesForAscii() {
-            return codes;
-        }
-
-        @Override
-        public SerializableString getEscapeSequence(int character) {
-            return null;
         }
     }
 }

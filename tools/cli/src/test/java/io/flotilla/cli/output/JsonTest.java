@@ -33,6 +33,6 @@ class JsonTest {
 
     @Test
     void onlyQuotesBackslashesAndControlCharactersAreEscaped() {
-        assertThat(Json.line("\"\\/é\n\t\r\b\f\33")).isEqualTo("\"\\\"\\\\/é\\n\\t\\u000d\\u0008\\u000c\\u001b\"");
+        assertThat(Json.line("\"\\/é\n\t\r\b\f\33")).isEqualTo("\"\\\"\\\\/é\\n\\t\\r\\b\\f\\u001b\"");
     }
 }
