@@ -1,4 +1,3 @@
-{{- $name := include "flotilla.name" . -}}
 # Each configuration has its own ConfigMap, which outlives upgrades and rollbacks: a pod that is not updated yet restarts with the one it had.
 apiVersion: v1
 kind: ConfigMap
@@ -12,20 +11,3 @@ metadata:
 immutable: true
 data:
   {{- include "flotilla.files" . | nindent 2 }}
-{{- with lookup "v1" "ConfigMap" .Release.Namespace $name }}
-{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.Release.Name }}
----
-# The ConfigMap of a release that an earlier chart installed, unchanged.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ $name }}
-  namespace: {{ $.Release.Namespace | quote }}
-  labels:
-    {{- include "flotilla.labels" $ | nindent 4 }}
-  annotations:
-    helm.sh/resource-policy: keep
-data:
-  {{- toYaml .data | nindent 2 }}
-{{- end }}
-{{- end }}
