@@ -31,7 +31,7 @@
         <section class="card">
           <header><h2>Change a level</h2><span class="muted">until the broker restarts</span></header>
           @template.ui.form(visit = visit, action = Links.broker(model.broker()) + "/loggers", submit = "Set level", content = @`
-            <label>Logger <input name="logger" list="loggers" placeholder="io.flotilla.broker.request" autocomplete="off" autocapitalize="off" spellcheck="false" required></label>
+            <label>Logger <input name="logger" list="loggers" placeholder="io.flotilla.broker.dispatch" autocomplete="off" autocapitalize="off" spellcheck="false" required></label>
             <datalist id="loggers">@for(String name : levels.names())<option value="${name}"></option>@endfor</datalist>
             <label>Level
               <select name="level">

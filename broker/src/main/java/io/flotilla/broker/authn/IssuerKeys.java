@@ -26,7 +26,7 @@ final class IssuerKeys {
     static final long MIN_PAUSE_MS = 1_000;
     static final int MAX_WAITING = 256;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.security.authn.IssuerKeys");
+    private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
     private static final long RETRY_MS = 10_000;
     private static final int TIMEOUT_MS = 5_000;
     private static final int MAX_BYTES = 1 << 20;

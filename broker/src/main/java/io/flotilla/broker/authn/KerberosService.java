@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param localRealm the realm that the rule DEFAULT accepts
  */
 record KerberosService(KerberosKeytab keytab, KerberosRules rules, String localRealm) {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.security.authn.KerberosService");
+    private static final Logger LOG = LoggerFactory.getLogger(KerberosService.class);
     private static final String SECTION = "KafkaServer";
 
     /**

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reports logins to the metrics, the broker's log and the audit log. Only the audit log gets user names. Thread-safe. */
 public final class LoginEvents {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.security.authn.LoginEvents");
+    private static final Logger LOG = LoggerFactory.getLogger(LoginEvents.class);
     private static final int MAX_NAME_LENGTH = 256;
 
     private final Supplier<AuditLog> audit;

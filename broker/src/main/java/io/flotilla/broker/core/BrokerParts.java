@@ -82,8 +82,7 @@ import org.slf4j.LoggerFactory;
 
 /** The core that every {@link Component} builds on: storage, replicas, links to other brokers, and cluster metadata. */
 public final class BrokerParts {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.BrokerParts");
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerParts.class);
 
     /** Largest change of the cluster metadata; users' limits on their records do not apply to it. */
     private static final int METADATA_BATCH_BYTES = 8 << 20;

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * call it, which tells that there is a cluster already: it does not found another one.
  */
 public final class MetadataBirth {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.MetadataBirth");
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataBirth.class);
     private static final long FIRST_RETRY_MS = 10;
     private static final long MAX_RETRY_MS = 100;
     private static final long TIMEOUT_MS = 1_000;

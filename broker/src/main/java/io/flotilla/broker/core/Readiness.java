@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
  * opened. The steps are taken on the metadata partition's loop; any thread may ask.
  */
 public final class Readiness {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.Readiness");
+    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
 
     private static final long LOOK_MS = 20;
 

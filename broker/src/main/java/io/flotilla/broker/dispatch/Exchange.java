@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** One request that is being answered, and then its answer, waiting for the answers to earlier requests. */
 final class Exchange {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.request.Exchange");
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
     private final Route route;
     private final short version;

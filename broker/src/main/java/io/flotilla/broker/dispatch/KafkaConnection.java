@@ -37,8 +37,7 @@ import org.slf4j.LoggerFactory;
  * {@link RequestAdmission} decides when a produce is read. Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
  */
 final class KafkaConnection implements ConnectionHandler {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.request.KafkaConnection");
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
     /** A delayed response keeps its connection in memory, also after the client has left. */
     private static final int DELAYED_OVERHEAD_BYTES = 4 << 10;

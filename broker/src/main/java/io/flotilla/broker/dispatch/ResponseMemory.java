@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class ResponseMemory {
-    // Operators set levels by this name, which the class had before.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.request.ClientBacklogs");
+    private static final Logger LOG = LoggerFactory.getLogger(ResponseMemory.class);
 
     /** About one batch, which a fetch returns in any case. */
     static final int SMALL_FETCH_BYTES = 1 << 20;

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
-    private static final Logger PAGE_LOG = LoggerFactory.getLogger("io.flotilla.broker.http.HttpConnection");
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
     private static final int UNAVAILABLE = 503;
@@ -115,7 +114,7 @@ public final class MetricsServer implements AutoCloseable {
         try {
             return page.render(access.refusal(request.header("authorization")));
         } catch (Exception e) {
-            PAGE_LOG.error("Failed to render {}", path, e);
+            LOG.error("Failed to render {}", path, e);
             return Response.text(500, "failed to render the page; see the broker's log\n");
         }
     }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** Refuses a coordinator's requests until a feature has reached the level that they need. Thread-safe. */
 public final class FeatureGate {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.coordinator.topic.FeatureGate");
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureGate.class);
 
     private final Feature feature;
     private final int level;

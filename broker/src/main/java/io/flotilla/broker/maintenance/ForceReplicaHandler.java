@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * {@link io.flotilla.raft.core.RaftCore#foundAnew}. The answer comes once the replica leads.
  */
 public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, ForceReplicaResponse> {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.api.internal.ForceReplicaHandler");
+    private static final Logger LOG = LoggerFactory.getLogger(ForceReplicaHandler.class);
     private static final long LOOK_MS = 20;
     private static final int LOOKS = 500;
     private static final long PATIENCE_NANOS = 10_000_000_000L;

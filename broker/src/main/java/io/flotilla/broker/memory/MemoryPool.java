@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
  * pools leave that much. Thread-safe and lock-free; callers that ask at the same time may each get the same free bytes.
  */
 public final class MemoryPool {
-    // Operators set levels by this name, under which earlier releases logged refusals.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.heap.HeapBudget");
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryPool.class);
 
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long REFUSING_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class RestoreRecovery {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.maintenance.RestoreRecovery");
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreRecovery.class);
 
     private static final long POLL_MS = 500;
     private static final long RETRY_MS = 5_000;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * one stopped, and another goal turns it round at any step. Used on the replica's loop only.
  */
 final class Reconciler {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.membership.Reconciler");
+    private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
     private static final LogBursts.Kind CHANGES =
             new LogBursts.Kind(LOG, "Partitions led here changed their members {} more times");
 

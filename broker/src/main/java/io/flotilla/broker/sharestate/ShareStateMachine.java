@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /** The share coordinator of one partition of {@code __share_group_state}: holds the last snapshot of each key and fences its writers. */
 public final class ShareStateMachine implements CoordinatorMachine {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.share.state.ShareStateMachine");
+    private static final Logger LOG = LoggerFactory.getLogger(ShareStateMachine.class);
     private static final short KEY_TYPE = 0;
     private static final short KEY_VERSION = 0;
 

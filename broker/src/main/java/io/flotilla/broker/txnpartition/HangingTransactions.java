@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Mirrors are left alone: their transactions are the source's.
  */
 public final class HangingTransactions {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.txn.partition.HangingTransactions");
+    private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
 
     /** Lets the marker keep the producer's epoch. */
     private static final int TRANSACTION_VERSION = 0;

@@ -12,6 +12,7 @@ import io.flotilla.broker.config.GroupConfig;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.rules.NewSettings;
 import io.flotilla.broker.controller.rules.SubscriptionRules;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -146,7 +147,7 @@ class ConfigChangesTest {
 
     @Test
     void oneWarningNamesTheNewSettingsWithoutEffect() {
-        try (LoggedLines logged = new LoggedLines("io.flotilla.broker.controller.NewSettings")) {
+        try (LoggedLines logged = new LoggedLines(NewSettings.class)) {
             change(TOPIC, "t", op(SET, "unclean.leader.election.enable", "true"), op(SET, "preallocate", "true"));
             change(TOPIC, "t", op(SET, "segment.ms", "1"));
             change(BROKER, "1", op(SET, "num.io.threads", "4"), op(SET, "message.max.bytes", "2000"));

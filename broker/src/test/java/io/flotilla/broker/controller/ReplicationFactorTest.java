@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.LoggedLines;
+import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
@@ -75,7 +76,7 @@ class ReplicationFactorTest {
     @Test
     void twoReplicasAreAcceptedWithAWarning() {
         Controllers cluster = Controllers.withBrokers(5);
-        try (LoggedLines log = new LoggedLines("io.flotilla.broker.controller.EvenFactorPolicy")) {
+        try (LoggedLines log = new LoggedLines(EvenFactorPolicy.class)) {
             assertThat(create(cluster, "placed", 2).replicationFactor()).isEqualTo((short) 2);
             create(cluster, "listed", -1, 0, 1);
             create(cluster, "t", 3);

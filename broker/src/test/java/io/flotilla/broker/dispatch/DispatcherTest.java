@@ -217,7 +217,7 @@ class DispatcherTest extends DispatcherFixture {
 
     @Test
     void clientsThatSendNonsenseAgainAndAgainDoNotFillTheLog() {
-        try (LoggedLines log = new LoggedLines("io.flotilla.broker.request.KafkaConnection")) {
+        try (LoggedLines log = new LoggedLines(KafkaConnection.class)) {
             for (int i = 0; i < 50; i++) {
                 connect().bytes(Unpooled.buffer().writeByte(0));
             }

@@ -297,10 +297,10 @@ class ConsoleScreenshotsTest {
         browser.open(console + "/brokers");
         browser.click("Broker 2");
         browser.click("Log levels");
-        browser.type("logger", "io.flotilla.broker.request");
+        browser.type("logger", "io.flotilla.broker.dispatch");
         browser.choose("level", "ERROR");
         browser.submit("Set level");
-        assertThat(browser.find("tbody").getText()).contains("io.flotilla.broker.request ERROR");
+        assertThat(browser.find("tbody").getText()).contains("io.flotilla.broker.dispatch ERROR");
 
         browser.click("State");
         browser.click("Maintenance");

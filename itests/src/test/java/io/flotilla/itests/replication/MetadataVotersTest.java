@@ -140,7 +140,7 @@ final class MetadataVotersTest {
             clients.produce(partition, Clients.numbered("value", 100));
             // In a burst, changes of members are listed only at this level.
             var debug = new AlterConfigOp(
-                    new ConfigEntry("io.flotilla.broker.membership.Reconciler", "DEBUG"), AlterConfigOp.OpType.SET);
+                    new ConfigEntry("io.flotilla.broker.replica.Reconciler", "DEBUG"), AlterConfigOp.OpType.SET);
             for (String broker : List.of("1", "2")) {
                 admin.incrementalAlterConfigs(
                                 Map.of(new ConfigResource(ConfigResource.Type.BROKER_LOGGER, broker), List.of(debug)))

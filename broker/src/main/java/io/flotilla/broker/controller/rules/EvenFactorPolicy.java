@@ -18,7 +18,7 @@ public enum EvenFactorPolicy {
     ROUND_UP,
     REFUSE;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.controller.EvenFactorPolicy");
+    private static final Logger LOG = LoggerFactory.getLogger(EvenFactorPolicy.class);
 
     public static EvenFactorPolicy of(BrokerConfig config) {
         String value = config.get(BrokerProperties.EVEN_FACTOR_POLICY);

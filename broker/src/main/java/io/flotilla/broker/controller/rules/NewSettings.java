@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** The values that one request sets or changes on one resource, after {@link ConfigRules} has accepted them. */
 @NullMarked
 public final class NewSettings {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.controller.NewSettings");
+    private static final Logger LOG = LoggerFactory.getLogger(NewSettings.class);
 
     /** A broker of format version 1 fails to open a replica whose configuration has a smaller value. */
     private static final Map<String, Long> FORMAT_1_MINIMUMS = Map.of(

@@ -54,8 +54,7 @@ import org.slf4j.LoggerFactory;
 /** The controller: runs on the broker that leads the metadata partition, and answers all changes of cluster metadata. */
 @NullMarked
 public final class ControllerComponent implements Component {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.ControllerComponent");
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerComponent.class);
     private static final long UPGRADE_CHECK_MS = 1_000;
 
     private final BrokerParts parts;

@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Authentication of clients: the listeners' authenticators, and the cluster's SCRAM users. */
 @NullMarked
 public final class AuthenticationComponent implements Component {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.AuthenticationComponent");
+    private static final Logger LOG = LoggerFactory.getLogger(AuthenticationComponent.class);
 
     private final BrokerParts parts;
     private final MetadataLeader leader;

@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
 /** The listening sockets of a broker, one for each of its listeners. Thread-safe once it is bound. */
 @NullMarked
 final class BoundListeners {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.BoundListeners");
+    private static final Logger LOG = LoggerFactory.getLogger(BoundListeners.class);
 
     private final Map<String, Network.Listener> byName = new LinkedHashMap<>();
     private final String interBroker;

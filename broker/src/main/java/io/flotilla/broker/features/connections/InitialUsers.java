@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Creates the configured first users if this broker leads the metadata of a cluster that has never had a user. Thread-safe. */
 @NullMarked
 final class InitialUsers {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.InitialUsers");
+    private static final Logger LOG = LoggerFactory.getLogger(InitialUsers.class);
     private static final long POLL_MS = 100;
 
     /** A metadata leader that has the property needs far less time. */

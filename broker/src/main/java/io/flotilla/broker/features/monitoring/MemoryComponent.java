@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Logs the memory plan, keeps its limits in step with the configuration, and counts the metadata in its pool. */
 @NullMarked
 public final class MemoryComponent implements Component {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.features.MemoryComponent");
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryComponent.class);
 
     private final BrokerParts parts;
     private final Lease metadata;

@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class InSyncComponent implements Component {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.InSyncComponent");
+    private static final Logger LOG = LoggerFactory.getLogger(InSyncComponent.class);
 
     private static final long POLL_MS = 20;
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /** Background work on stored logs: retention, compaction and scrubbing. */
 @NullMarked
 public final class MaintenanceComponent implements Component {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.features.MaintenanceComponent");
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceComponent.class);
 
     /** Applies unless the operator has set the scrub's rate. */
     private static final long MAX_SCRUB_PASS_SECONDS = TimeUnit.DAYS.toSeconds(7);

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * do not keep up are dropped so that the others can go on.
  */
 public final class Rebalances {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.group.Rebalances");
+    private static final Logger LOG = LoggerFactory.getLogger(Rebalances.class);
     /** Room for the header of a batch and the frame of a record around a group's record. */
     public static final int BATCH_OVERHEAD_BYTES = 128;
 

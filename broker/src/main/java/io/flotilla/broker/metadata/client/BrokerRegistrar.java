@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * end of a predecessor under the same node id that is still thought to be alive, up to a limit.
  */
 public final class BrokerRegistrar {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.controller.client.BrokerRegistrar");
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistrar.class);
     private static final long FIRST_RETRY_MS = 10;
     private static final long MAX_RETRY_MS = 100;
     /** A predecessor that was killed is noticed well before. */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * requested once. Thread-safe.
  */
 public final class TopicCreator {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.controller.client.TopicCreator");
+    private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
 
     private final ControllerChannel controller;
     private final ConcurrentHashMap<String, CompletableFuture<ErrorCode>> inFlight = new ConcurrentHashMap<>();

@@ -34,7 +34,7 @@ public final class Folders {
     /** How often a reader starts over because a save has deleted what it was reading. */
     private static final int MAX_RETRIES = 2;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.backup.Folders");
+    private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
     private static final int MAGIC = 0x464c424b; // "FLBK"
     private static final int CHECKED_FROM = 8;
     private static final int HEADER_BYTES = CHECKED_FROM + Short.BYTES;

@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** Saves all that a restore needs besides records, and tells how far behind that is. Thread-safe. */
 public final class StateBackups {
-    // Operators set levels by this name, which the code had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.RestoreComponent");
+    private static final Logger LOG = LoggerFactory.getLogger(StateBackups.class);
 
     /** Well below a day, the shortest age at which a bucket's lifecycle rule expires objects. */
     private static final long MARK_RENEWAL_MS = TimeUnit.HOURS.toMillis(6);

@@ -40,8 +40,7 @@ import org.slf4j.LoggerFactory;
 /** Tiered storage: uploads records to the object store and deletes them there. Does nothing on a broker without a store. */
 @NullMarked
 public final class TierComponent implements Component {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.TierComponent");
+    private static final Logger LOG = LoggerFactory.getLogger(TierComponent.class);
 
     private final BrokerParts parts;
     private final MetadataLeader controller;

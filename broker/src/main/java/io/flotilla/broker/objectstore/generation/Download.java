@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * gone since the restore listed it is no gap: another replica may have read it. Blocks; one thread at a time.
  */
 public final class Download implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.generation.Download");
+    private static final Logger LOG = LoggerFactory.getLogger(Download.class);
 
     /** What a step has led to. */
     public enum Progress {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * method says otherwise.
  */
 final class Downloads {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.remote.Downloads");
+    private static final Logger LOG = LoggerFactory.getLogger(Downloads.class);
 
     private static final int MAX_PENDING = 1_000;
     private static final long RETRY_MS = 1_000;

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** Whether this broker can use the object store. Logs when an outage begins and when it ends. Thread-safe. */
 public final class StoreHealth {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.remote.StoreHealth");
+    private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
 
     /** A store that fails some calls and answers others gets one pair of lines in this time. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
  * this broker. Not thread-safe.
  */
 public final class AuditSchedule {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.AuditSchedule");
+    private static final Logger LOG = LoggerFactory.getLogger(AuditSchedule.class);
 
     private final TierServices services;
     private long nextPauseMs;

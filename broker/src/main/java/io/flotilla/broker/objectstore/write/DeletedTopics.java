@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * restored topic has borrowed or that the store refuses to delete stay, and keep the topic listed. Runs on the metadata loop.
  */
 public final class DeletedTopics {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.DeletedTopics");
+    private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
 
     private final EventLoop loop;
     private final String clusterId;

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * It fills the placeholder of a forced recovery in the same way. Only an object that this search does not find counts as lost.
  */
 final class MergeRecovery implements Job {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.MergeRecovery");
+    private static final Logger LOG = LoggerFactory.getLogger(MergeRecovery.class);
 
     /** A listed object that holds all offsets of a missing one. */
     private record Cover(Origin origin, ObjectName name, long size) {}

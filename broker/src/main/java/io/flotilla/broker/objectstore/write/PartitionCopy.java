@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * turns. Used on the replica's loop.
  */
 final class PartitionCopy {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.PartitionCopy");
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionCopy.class);
 
     private final Leadership leader;
     private final UndoWindow undo;

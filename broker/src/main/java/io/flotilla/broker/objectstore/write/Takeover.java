@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>A successor's saves look the same. So the leader reads first, then confirms its leadership, and changes only what it has read.
  */
 final class Takeover implements Job {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.Takeover");
+    private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
 
     private final Leadership leader;
     private final Origin origin;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * without holding up the others. Runs on the replica's loop.
  */
 final class TieredPartition {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.TieredPartition");
+    private static final Logger LOG = LoggerFactory.getLogger(TieredPartition.class);
 
     /** What the partition adds to the broker's gauges. */
     record Gauges(long lagBytes, long lagMs, long storedBytes, long backupLagMs) {

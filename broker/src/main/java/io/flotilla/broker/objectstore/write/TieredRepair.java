@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * bytes, so no manifest changes. The exception is the object that straddles the log's start, which gets a successor without the deleted records.
  */
 final class TieredRepair implements Job, PartitionAudit.Subject {
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.TieredRepair");
+    private static final Logger LOG = LoggerFactory.getLogger(TieredRepair.class);
 
     private final Leadership leader;
     private final Uploads uploads;

@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
  * that were silent for longest, which have nothing left to repeat. One limit serves all shards. Thread-safe.
  */
 public final class ProducerLimit {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.replica.ProducerLimit");
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerLimit.class);
 
     private static final long LONGEST_SILENCE_MS = 24L * 3600 * 1000;
     /** Who wrote since then may be about to repeat a batch. */

@@ -9,8 +9,7 @@ import org.slf4j.LoggerFactory;
 /** Logs leadership changes with their causes: each one of the cluster metadata, and those of other partitions in bursts. Thread-safe. */
 @NullMarked
 public record ElectionLog(LogBursts bursts) {
-    // Operators set levels by this name, which the class had before it moved.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.replica.ElectionLog");
+    private static final Logger LOG = LoggerFactory.getLogger(ElectionLog.class);
 
     private static final String METADATA = "__cluster_metadata-0";
 

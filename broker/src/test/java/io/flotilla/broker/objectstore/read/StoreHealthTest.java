@@ -11,7 +11,7 @@ class StoreHealthTest {
     void anOutageGetsOneLineAtEachEndAndAFlappingStoreNoMore() {
         TestLoop clock = new TestLoop();
         StoreHealth health = new StoreHealth(clock);
-        try (LoggedLines log = new LoggedLines("io.flotilla.broker.remote.StoreHealth")) {
+        try (LoggedLines log = new LoggedLines(StoreHealth.class)) {
             health.succeeded();
             health.failed("Connection refused");
             clock.advance(5_000);

@@ -10,7 +10,6 @@ import io.flotilla.raft.host.ElectionCause.Kind;
 import org.junit.jupiter.api.Test;
 
 class ElectionLogTest {
-    private static final String LOGGER = "io.flotilla.broker.replica.ElectionLog";
 
     private static final ElectionCause SILENT = new ElectionCause(Kind.LEADER_SILENT, 2, "");
     private static final ElectionCause STOPPING = new ElectionCause(Kind.HAND_OVER, 3, "it is stopping");
@@ -21,7 +20,7 @@ class ElectionLogTest {
 
     @Test
     void tenThousandElectionsAreASummaryAndALaterOneGetsItsLine() {
-        try (LoggedLines log = new LoggedLines(LOGGER)) {
+        try (LoggedLines log = new LoggedLines(ElectionLog.class)) {
             for (int partition = 0; partition < 10_000; partition++) {
                 elections.won("orders-" + partition, 1, 0, SILENT);
             }
@@ -45,7 +44,7 @@ class ElectionLogTest {
 
     @Test
     void aSteadyTrickleIsOneBurstAndAStopLosesNoCount() {
-        try (LoggedLines log = new LoggedLines(LOGGER)) {
+        try (LoggedLines log = new LoggedLines(ElectionLog.class)) {
             for (int partition = 0; partition < 25; partition++) {
                 elections.lost("orders-" + partition, 2, STOPPING);
                 clock.advance(1_000);
