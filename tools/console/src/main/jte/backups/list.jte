@@ -1,4 +1,4 @@
-@import io.flotilla.client.Amounts
+@import io.flotilla.wire.text.Amounts
 @import io.flotilla.client.backup.*
 @import io.flotilla.console.backups.BackupsPage
 @import io.flotilla.console.web.*

@@ -1,5 +1,5 @@
 @import io.flotilla.broker.security.acl.Operation
-@import io.flotilla.client.Amounts
+@import io.flotilla.wire.text.Amounts
 @import io.flotilla.console.brokers.BrokerPages
 @import io.flotilla.console.web.*
 @import io.flotilla.wire.message.BrokerState

@@ -1,4 +1,4 @@
-@import io.flotilla.client.Amounts
+@import io.flotilla.wire.text.Amounts
 @import io.flotilla.client.TopicPartition
 @import io.flotilla.client.groups.Group
 @import io.flotilla.client.groups.GroupType

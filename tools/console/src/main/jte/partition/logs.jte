@@ -14,7 +14,7 @@
             term ${row.term()} · committed ${Formats.known(row.commitIndex())} · synced ${Formats.known(row.syncedIndex())} · written ${Formats.known(row.lastIndex())}
           @else
             ${row.matchIndex() > 0 ? "had synced " + Formats.number(row.matchIndex()) : "its log is unknown"}
-            @if(row.silentMs() > 0)· silent for ${io.flotilla.client.Amounts.duration(java.time.Duration.ofMillis(row.silentMs()))}@endif
+            @if(row.silentMs() > 0)· silent for ${io.flotilla.wire.text.Amounts.duration(java.time.Duration.ofMillis(row.silentMs()))}@endif
           @endif
         </span>
       </p>

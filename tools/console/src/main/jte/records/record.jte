@@ -1,4 +1,4 @@
-@import io.flotilla.client.Amounts
+@import io.flotilla.wire.text.Amounts
 @import io.flotilla.client.records.Found
 @import io.flotilla.client.records.Outcome
 @import io.flotilla.client.records.RecordBrowser

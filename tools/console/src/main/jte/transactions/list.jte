@@ -1,4 +1,4 @@
-@import io.flotilla.client.Amounts
+@import io.flotilla.wire.text.Amounts
 @import io.flotilla.client.topics.Partial
 @import io.flotilla.client.admin.Transactions.Transaction
 @import io.flotilla.console.web.*

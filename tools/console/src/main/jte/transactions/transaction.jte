@@ -1,4 +1,4 @@
-@import io.flotilla.client.Amounts
+@import io.flotilla.wire.text.Amounts
 @import io.flotilla.client.admin.Transactions
 @import io.flotilla.console.transactions.TransactionPages
 @import io.flotilla.console.web.*

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
-import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.Redrive;
@@ -18,6 +17,7 @@ import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
+import io.flotilla.wire.text.Uuids;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;

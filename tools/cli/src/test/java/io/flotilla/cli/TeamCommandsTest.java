@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.TeamCluster.Run;
 import io.flotilla.cli.TeamTable.Row;
-import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
@@ -12,6 +11,7 @@ import io.flotilla.client.records.ProducerIdentity;
 import io.flotilla.client.records.TransactionRequests;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordHeader;
+import io.flotilla.wire.text.Uuids;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;

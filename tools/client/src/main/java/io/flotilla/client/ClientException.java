@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.function.Supplier;
 

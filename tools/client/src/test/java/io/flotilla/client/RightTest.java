@@ -2,7 +2,7 @@ package io.flotilla.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.Right.Operation;
+import io.flotilla.wire.acl.Right.Operation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -3,6 +3,7 @@ package io.flotilla.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.wire.text.Amounts;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

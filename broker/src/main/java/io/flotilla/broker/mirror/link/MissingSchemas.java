@@ -3,7 +3,7 @@ package io.flotilla.broker.mirror.link;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.broker.mirror.rules.ShellWords;
+import io.flotilla.wire.text.ShellWords;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.flotilla.cli.apply;
 
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Escapes;
-import io.flotilla.client.Amounts;
+import io.flotilla.wire.text.Amounts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileVisitOption;

@@ -2,9 +2,9 @@ package io.flotilla.cli.backup;
 
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.backup.ErasureReport;
 import io.flotilla.client.backup.ErasureReport.Remnant;
+import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;

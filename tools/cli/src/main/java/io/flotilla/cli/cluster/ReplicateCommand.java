@@ -2,10 +2,10 @@ package io.flotilla.cli.cluster;
 
 import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.options.Usage;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Balancing;
 import io.flotilla.client.admin.RedundancyPlan;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.Set;

@@ -2,13 +2,13 @@ package io.flotilla.cli.mirror;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.output.Escapes;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.mirror.Mirrors.Action;
 import io.flotilla.client.mirror.Mirrors.Selection;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.message.AlterMirrorResponse;
+import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -2,11 +2,11 @@ package io.flotilla.cli.mirror;
 
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Listing;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.mirror.FailoverCost;
 import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorState;
 import io.flotilla.client.mirror.MirrorTopic;
+import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.flotilla.cli.mirror;
 
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.mirror.verify.Comparison;
 import io.flotilla.client.mirror.verify.Comparison.Reason;
 import io.flotilla.client.mirror.verify.MirrorVerification.Result;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Notice;
+import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,11 +1,11 @@
 package io.flotilla.cli.options;
 
 import com.google.re2j.Pattern;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;

@@ -2,13 +2,13 @@ package io.flotilla.cli.partition;
 
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.cli.output.Json;
-import io.flotilla.client.Amounts;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.inspect.Dump;
 import io.flotilla.log.inspect.Fact;
 import io.flotilla.log.inspect.Problem;
 import io.flotilla.log.inspect.Verifier;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.text.Amounts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.flotilla.cli.records;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.text.Amounts;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 

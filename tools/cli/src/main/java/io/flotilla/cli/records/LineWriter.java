@@ -1,11 +1,11 @@
 package io.flotilla.cli.records;
 
 import io.flotilla.cli.options.CommandException;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
+import io.flotilla.wire.text.Amounts;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

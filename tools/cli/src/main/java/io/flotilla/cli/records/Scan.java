@@ -1,13 +1,13 @@
 package io.flotilla.cli.records;
 
 import io.flotilla.cli.output.Escapes;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.records.Candidate;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.Fetcher;
 import io.flotilla.console.search.Search;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.text.Amounts;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.flotilla.cli.records;
 
 import io.flotilla.cli.output.ProgressLine;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;

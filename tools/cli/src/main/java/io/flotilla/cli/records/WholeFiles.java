@@ -1,10 +1,10 @@
 package io.flotilla.cli.records;
 
 import io.flotilla.cli.options.CommandException;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
+import io.flotilla.wire.text.Amounts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

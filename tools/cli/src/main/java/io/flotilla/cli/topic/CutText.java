@@ -1,8 +1,8 @@
 package io.flotilla.cli.topic;
 
 import io.flotilla.cli.output.Json;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.restore.Restore;
+import io.flotilla.wire.text.Amounts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.flotilla.cli.topic;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.deletion.Trim;
 import io.flotilla.client.groups.RetentionHolder;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

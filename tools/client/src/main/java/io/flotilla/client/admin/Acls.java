@@ -1,8 +1,8 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreateAclsRequest.Creation;
 import io.flotilla.wire.message.CreateAclsResponse;

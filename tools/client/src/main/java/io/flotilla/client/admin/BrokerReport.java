@@ -1,11 +1,11 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.tables.IcebergTable;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiRequest;

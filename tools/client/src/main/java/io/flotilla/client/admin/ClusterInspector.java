@@ -1,13 +1,12 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.ClusterState.Presence;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
@@ -25,6 +24,7 @@ import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.ReplicaCodes;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBackupResponse;
@@ -8,6 +7,7 @@ import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

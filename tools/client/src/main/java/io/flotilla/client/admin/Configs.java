@@ -1,9 +1,9 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.ExplicitReset;
 import io.flotilla.wire.message.DescribeConfigsRequest;

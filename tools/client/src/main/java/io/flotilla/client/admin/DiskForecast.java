@@ -1,7 +1,7 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.DiskTrend;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.BrokerState;
+import io.flotilla.wire.text.Amounts;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

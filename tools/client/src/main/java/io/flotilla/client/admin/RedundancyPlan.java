@@ -3,9 +3,9 @@ package io.flotilla.client.admin;
 import static io.flotilla.client.admin.Redundancy.SAFE_COUNT;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;

@@ -1,11 +1,11 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerConnection;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;

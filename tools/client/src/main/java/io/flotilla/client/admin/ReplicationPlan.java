@@ -1,12 +1,12 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

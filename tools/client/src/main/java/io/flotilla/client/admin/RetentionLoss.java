@@ -1,6 +1,5 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.TopicPartition;
@@ -14,6 +13,7 @@ import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.text.Amounts;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

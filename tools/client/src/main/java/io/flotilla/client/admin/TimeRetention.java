@@ -1,8 +1,8 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -1,11 +1,11 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.MetadataResponse;

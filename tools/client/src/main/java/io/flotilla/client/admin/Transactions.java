@@ -1,14 +1,13 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeProducersResponse;
@@ -21,6 +20,7 @@ import io.flotilla.wire.message.ListTransactionsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.flotilla.wire.message.WriteTxnMarkersResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

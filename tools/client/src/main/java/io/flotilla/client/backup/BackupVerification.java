@@ -1,9 +1,9 @@
 package io.flotilla.client.backup;
 
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.RemoteVerification.Progress;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.restore.LongRequests;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
 import io.flotilla.wire.message.VerifyBackupRequest;

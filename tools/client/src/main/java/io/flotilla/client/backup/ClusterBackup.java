@@ -1,14 +1,14 @@
 package io.flotilla.client.backup;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBackupResponse.Deletion;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

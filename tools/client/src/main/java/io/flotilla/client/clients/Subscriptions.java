@@ -1,9 +1,9 @@
 package io.flotilla.client.clients;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListConfigResourcesResponse;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package io.flotilla.client.clustertest;
 
 import io.flotilla.check.live.Ledger;
 import io.flotilla.check.live.Stamp;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.ProducerIdentity;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;

@@ -1,6 +1,5 @@
 package io.flotilla.client.connection;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -20,6 +19,7 @@ import io.flotilla.wire.message.ResponseHeader;
 import io.flotilla.wire.message.SaslAuthenticateResponse;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.UnwritableMessageException;
+import io.flotilla.wire.text.Amounts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;

@@ -1,8 +1,8 @@
 package io.flotilla.client.connection;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;

@@ -1,12 +1,11 @@
 package io.flotilla.client.connection;
 
-import static io.flotilla.client.Right.Operation.CREATE;
-import static io.flotilla.client.Right.Operation.DESCRIBE;
-import static io.flotilla.client.Right.Operation.WRITE;
+import static io.flotilla.wire.acl.Right.Operation.CREATE;
+import static io.flotilla.wire.acl.Right.Operation.DESCRIBE;
+import static io.flotilla.wire.acl.Right.Operation.WRITE;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -17,6 +16,7 @@ import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RefusalPhrases;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;

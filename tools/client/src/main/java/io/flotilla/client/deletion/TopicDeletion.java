@@ -1,6 +1,5 @@
 package io.flotilla.client.deletion;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
@@ -10,6 +9,7 @@ import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.names.StateTopics;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,7 @@
 package io.flotilla.client.deletion;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
@@ -11,8 +9,10 @@ import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.FailedJobs;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
+import io.flotilla.wire.text.Amounts;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.flotilla.client.explain;
 
-import io.flotilla.client.Amounts;
+import io.flotilla.wire.text.Amounts;
 import java.util.Collection;
 
 /** The few turns of phrase that all findings share. */

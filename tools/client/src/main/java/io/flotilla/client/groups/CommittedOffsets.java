@@ -1,9 +1,9 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetFetchRequest;

@@ -1,10 +1,10 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeExpiredRequest;
 import io.flotilla.wire.message.DescribeExpiredResponse;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

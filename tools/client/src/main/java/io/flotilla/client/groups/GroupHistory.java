@@ -1,13 +1,13 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.DescribeGroupHistoryRequest;
 import io.flotilla.wire.message.DescribeGroupHistoryResponse;
 import io.flotilla.wire.message.RebalanceCause;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

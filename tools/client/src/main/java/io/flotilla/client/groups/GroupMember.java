@@ -2,10 +2,10 @@ package io.flotilla.client.groups;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Fetcher;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.flotilla.wire.message.HeartbeatResponse;

@@ -1,10 +1,10 @@
 package io.flotilla.client.groups;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Partial;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteGroupsResponse;

@@ -1,16 +1,16 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group.Progress;
 import io.flotilla.client.preview.Preview;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsResponse;
 import io.flotilla.wire.message.OffsetDeleteRequest;
 import io.flotilla.wire.message.OffsetDeleteResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

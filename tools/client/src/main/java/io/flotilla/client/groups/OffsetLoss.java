@@ -1,10 +1,10 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,7 +1,7 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeResponse;

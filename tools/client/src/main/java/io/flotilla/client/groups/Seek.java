@@ -1,6 +1,5 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
@@ -8,6 +7,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

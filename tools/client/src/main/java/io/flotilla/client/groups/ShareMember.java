@@ -1,11 +1,11 @@
 package io.flotilla.client.groups;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Fetcher;
 import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import io.flotilla.wire.message.ShareGroupHeartbeatResponse;

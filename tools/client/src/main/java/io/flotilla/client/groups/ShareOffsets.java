@@ -1,8 +1,8 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;

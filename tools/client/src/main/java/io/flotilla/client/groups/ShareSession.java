@@ -1,12 +1,12 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.FetchedBatches;
 import io.flotilla.client.records.Fetcher;
 import io.flotilla.client.topics.StoreOutage;
 import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest.AcknowledgementBatch;
 import io.flotilla.wire.message.ShareAcknowledgeResponse;

@@ -1,6 +1,5 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
@@ -11,6 +10,7 @@ import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FirstOffsets;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeBackupResponse.Alert;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Balancing;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Broker;
@@ -11,6 +10,7 @@ import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.StrayLogs;
 import io.flotilla.wire.message.ReplicaCodes;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
@@ -8,6 +7,7 @@ import io.flotilla.client.admin.ClusterState.Presence;
 import io.flotilla.client.admin.KeptJobs;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

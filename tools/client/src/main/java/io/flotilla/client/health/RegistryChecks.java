@@ -1,8 +1,8 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.RegistryLimit;
+import io.flotilla.wire.text.Amounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;

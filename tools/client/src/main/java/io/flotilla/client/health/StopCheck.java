@@ -1,9 +1,9 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.Reachability;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

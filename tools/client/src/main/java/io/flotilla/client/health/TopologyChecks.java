@@ -1,10 +1,10 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.Redundancy;
 import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

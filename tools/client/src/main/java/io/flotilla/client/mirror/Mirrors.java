@@ -1,12 +1,12 @@
 package io.flotilla.client.mirror;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.ClusterRights;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;

@@ -1,7 +1,7 @@
 package io.flotilla.client.preview;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.Position;
+import io.flotilla.wire.text.Amounts;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.flotilla.client.queues;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeQueueResponse;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.flotilla.client.queues;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
@@ -9,6 +8,7 @@ import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.ShareOffsets;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ListBlockedQueuesRequest;
 import io.flotilla.wire.message.MetadataResponse;

@@ -1,6 +1,5 @@
 package io.flotilla.client.queues;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
@@ -14,6 +13,7 @@ import io.flotilla.client.records.TransactionalProducer;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

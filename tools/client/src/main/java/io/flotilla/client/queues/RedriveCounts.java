@@ -1,6 +1,6 @@
 package io.flotilla.client.queues;
 
-import io.flotilla.client.Amounts;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;

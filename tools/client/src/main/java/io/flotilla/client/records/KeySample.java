@@ -1,12 +1,12 @@
 package io.flotilla.client.records;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

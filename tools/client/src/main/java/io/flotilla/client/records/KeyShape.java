@@ -2,7 +2,7 @@ package io.flotilla.client.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.client.Amounts;
+import io.flotilla.wire.text.Amounts;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.ClippedFrame;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.StoreOutage;
 import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;

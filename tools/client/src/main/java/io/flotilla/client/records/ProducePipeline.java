@@ -1,10 +1,10 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.connection.BrokerConnection;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.PendingBatch.State;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.ProduceRequest;

@@ -1,9 +1,9 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.record.Compression;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.flotilla.client.records;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.wire.record.RecordHeader;
+import io.flotilla.wire.text.Amounts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.flotilla.client.restore;
 
-import io.flotilla.client.Amounts;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
+import io.flotilla.wire.text.Amounts;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.flotilla.client.restore;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.ReplicaReports;
 import io.flotilla.client.connection.ClusterRights;
@@ -8,6 +7,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.message.DescribeTopicSizesRequest;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.flotilla.client.restore;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
@@ -9,6 +8,7 @@ import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
 import io.flotilla.wire.message.RestoreTopicResponse;
+import io.flotilla.wire.text.Uuids;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

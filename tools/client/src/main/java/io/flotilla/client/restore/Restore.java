@@ -2,11 +2,10 @@ package io.flotilla.client.restore;
 
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.MetadataResponse;
@@ -16,6 +15,7 @@ import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.RestoreTopicResponse.Offset;
 import io.flotilla.wire.message.RestoreTopicResponse.Partition;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.flotilla.client.restore;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,13 +1,13 @@
 package io.flotilla.client.restore;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Cluster;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
+import io.flotilla.wire.text.Uuids;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.flotilla.client.restore;
 
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 
-import io.flotilla.client.Uuids;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
+import io.flotilla.wire.text.Uuids;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

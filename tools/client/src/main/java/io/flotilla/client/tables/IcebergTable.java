@@ -1,11 +1,11 @@
 package io.flotilla.client.tables;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.DescribeTablesResponse;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.flotilla.client.tables;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.VerifyTableRequest;
 import io.flotilla.wire.message.VerifyTableResponse;

@@ -1,6 +1,6 @@
 package io.flotilla.client.topics;
 
-import io.flotilla.client.Amounts;
+import io.flotilla.wire.text.Amounts;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

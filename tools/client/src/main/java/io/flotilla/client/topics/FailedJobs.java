@@ -1,10 +1,10 @@
 package io.flotilla.client.topics;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;

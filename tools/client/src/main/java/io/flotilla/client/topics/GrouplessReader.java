@@ -1,7 +1,7 @@
 package io.flotilla.client.topics;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.wire.message.DescribeTopicUsageResponse.ReaderLag;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,8 +1,8 @@
 package io.flotilla.client.topics;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTopicUsageResponse;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

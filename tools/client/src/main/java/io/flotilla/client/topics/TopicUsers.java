@@ -1,14 +1,14 @@
 package io.flotilla.client.topics;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTopicUsageRequest;
 import io.flotilla.wire.message.DescribeTopicUsageResponse;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

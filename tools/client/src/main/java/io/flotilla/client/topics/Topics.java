@@ -1,9 +1,9 @@
 package io.flotilla.client.topics;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;

@@ -1,9 +1,9 @@
 package io.flotilla.client.usage;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.topics.ConsumerRack;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
+import io.flotilla.wire.text.Amounts;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;

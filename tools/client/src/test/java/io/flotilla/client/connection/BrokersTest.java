@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.FakeKafka;
-import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.admin.Traffic;
 import io.flotilla.client.groups.ExpiredUnread;
 import io.flotilla.client.groups.Groups;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;

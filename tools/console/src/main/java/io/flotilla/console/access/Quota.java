@@ -1,10 +1,10 @@
 package io.flotilla.console.access;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.message.AlterClientQuotasRequest.Entity;
+import io.flotilla.wire.text.Amounts;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.flotilla.console.clients;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.clients.Client;
 import io.flotilla.client.clients.ConnectedClients;
 import io.flotilla.client.clients.ConnectedClients.Found;
@@ -15,6 +14,7 @@ import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.message.DescribeClientMetricsResponse.Series;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.flotilla.console.mirrors;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorState;
 import io.flotilla.client.mirror.MirrorStatus;
@@ -10,6 +9,7 @@ import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package io.flotilla.console.records;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.records.KeyPlacement;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Partitioning;
@@ -16,6 +15,7 @@ import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordHeader;
+import io.flotilla.wire.text.Amounts;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

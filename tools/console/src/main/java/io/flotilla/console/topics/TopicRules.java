@@ -1,13 +1,13 @@
 package io.flotilla.console.topics;
 
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.deletion.Trim;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Visit;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.flotilla.console.topics;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.topics.GrouplessReader;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.usage.ReaderGroups;
 import io.flotilla.client.usage.TopicExplanation;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -2,13 +2,13 @@ package io.flotilla.console.transactions;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.Right;
 import io.flotilla.client.admin.Transactions;
 import io.flotilla.client.admin.Transactions.Transaction;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
+import io.flotilla.wire.acl.Right;
 
 /** Lists the open transactions, shows one, and aborts it. */
 public final class TransactionPages {

@@ -1,6 +1,6 @@
 package io.flotilla.console.web;
 
-import io.flotilla.client.Amounts;
+import io.flotilla.wire.text.Amounts;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -2,8 +2,8 @@ package io.flotilla.console.web;
 
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.DescribeClusterRequest;

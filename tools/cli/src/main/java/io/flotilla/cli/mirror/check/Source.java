@@ -2,10 +2,10 @@ package io.flotilla.cli.mirror.check;
 
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
 import java.util.Map;

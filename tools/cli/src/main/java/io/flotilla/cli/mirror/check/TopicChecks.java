@@ -4,7 +4,7 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right;
+import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataResponse.Topic;
 import java.util.List;

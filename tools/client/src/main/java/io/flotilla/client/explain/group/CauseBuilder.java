@@ -1,10 +1,10 @@
 package io.flotilla.client.explain.group;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.explain.group.GroupExplanation.Cause;
 import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.explain.group.GroupExplanation.Step;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

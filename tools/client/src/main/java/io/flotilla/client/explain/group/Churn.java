@@ -2,11 +2,11 @@ package io.flotilla.client.explain.group;
 
 import static io.flotilla.client.explain.group.CauseBuilder.time;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.groups.GroupHistory;
 import io.flotilla.client.groups.GroupHistory.Rebalance;
 import io.flotilla.wire.message.RebalanceCause;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.flotilla.client.explain.group;
 import static io.flotilla.client.explain.group.CauseBuilder.records;
 import static io.flotilla.client.explain.group.CauseBuilder.time;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.explain.group.Conditions.OpenTransaction;
@@ -14,6 +13,7 @@ import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupHistory;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.wire.message.RebalanceCause;
+import io.flotilla.wire.text.Amounts;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,11 +2,11 @@ package io.flotilla.client.explain.group;
 
 import static io.flotilla.client.explain.group.CauseBuilder.time;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.explain.group.GroupExplanation.Cause;
 import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupType;
+import io.flotilla.wire.text.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

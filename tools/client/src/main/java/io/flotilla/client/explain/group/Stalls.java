@@ -2,12 +2,12 @@ package io.flotilla.client.explain.group;
 
 import static io.flotilla.client.explain.group.CauseBuilder.time;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.explain.group.Conditions.OpenTransaction;
 import io.flotilla.client.explain.group.GroupExplanation.Cause;
 import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupHistory;
+import io.flotilla.wire.text.Amounts;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

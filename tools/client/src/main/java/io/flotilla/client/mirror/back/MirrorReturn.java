@@ -1,11 +1,11 @@
 package io.flotilla.client.mirror.back;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.mirror.TrialReporter;
 import io.flotilla.wire.message.ReturnProgress;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

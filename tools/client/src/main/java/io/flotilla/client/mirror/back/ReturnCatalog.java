@@ -1,6 +1,5 @@
 package io.flotilla.client.mirror.back;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
@@ -14,6 +13,7 @@ import io.flotilla.client.mirror.MirrorTopic;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.text.Amounts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.flotilla.client.mirror.back;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

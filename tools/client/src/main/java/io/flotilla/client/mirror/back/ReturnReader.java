@@ -2,9 +2,9 @@ package io.flotilla.client.mirror.back;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.records.FetchLimits;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;

@@ -2,11 +2,11 @@ package io.flotilla.client.mirror.verify;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.OffsetQuery;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.fetched.RecordDigests;
 import io.flotilla.wire.fetched.RecordDigests.Page;
 import io.flotilla.wire.frame.ErrorCode;

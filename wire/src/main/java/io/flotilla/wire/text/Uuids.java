@@ -1,4 +1,4 @@
-package io.flotilla.client;
+package io.flotilla.wire.text;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;

@@ -1,4 +1,4 @@
-package io.flotilla.client;
+package io.flotilla.wire.acl;
 
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.regex.Pattern;

@@ -1,4 +1,4 @@
-package io.flotilla.client;
+package io.flotilla.wire.text;
 
 import java.time.Duration;
 import java.util.Collection;

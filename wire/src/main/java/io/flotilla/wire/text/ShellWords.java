@@ -1,4 +1,4 @@
-package io.flotilla.broker.mirror.rules;
+package io.flotilla.wire.text;
 
 import java.util.regex.Pattern;
 
