@@ -86,7 +86,7 @@ final class LargeRequests {
     private final Clock clock;
 
     /** Has every kind. The turns belong to {@link #loop}. */
-    private final Map<LargeRequestKind, Turns> turns = new EnumMap<>(LargeRequestKind.class);
+    private final Map<LargeRequestKind, RequestSlots> turns = new EnumMap<>(LargeRequestKind.class);
 
     /** The frames of the requests that run or wait for a turn. */
     private final MemoryPool held;
@@ -109,7 +109,7 @@ final class LargeRequests {
         for (LargeRequestKind kind : LargeRequestKind.values()) {
             // Otherwise a few writes to a stalled partition would keep all turns.
             BooleanSupplier mayExceed = () -> kind.waitsForPartitions() && heap.hasRoomBeyondTurns();
-            turns.put(kind, new Turns(kind.maxRunning(), mayExceed, starts));
+            turns.put(kind, new RequestSlots(kind.maxRunning(), mayExceed, starts));
         }
     }
 

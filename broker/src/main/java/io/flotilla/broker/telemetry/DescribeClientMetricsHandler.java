@@ -41,7 +41,7 @@ public final class DescribeClientMetricsHandler
     @Override
     public CompletableFuture<DescribeClientMetricsResponse> handle(
             RequestContext context, DescribeClientMetricsRequest request) {
-        return Turns.take(worker, context.principal().name(), () -> describe(request));
+        return WorkerTasks.take(worker, context.principal().name(), () -> describe(request));
     }
 
     private DescribeClientMetricsResponse describe(DescribeClientMetricsRequest request) {

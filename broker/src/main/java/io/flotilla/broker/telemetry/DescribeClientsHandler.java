@@ -35,7 +35,7 @@ public final class DescribeClientsHandler implements Handler<DescribeClientsRequ
 
     @Override
     public CompletableFuture<DescribeClientsResponse> handle(RequestContext context, DescribeClientsRequest request) {
-        return Turns.take(
+        return WorkerTasks.take(
                 worker,
                 context.principal().name(),
                 () -> census.take(clients.get(), BrokerRacks.of(metadata.image()), request));

@@ -50,7 +50,7 @@ public final class DescribeTopicUsageHandler implements Handler<DescribeTopicUsa
         if (topic == null) {
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "This broker does not know the topic");
         }
-        return Turns.take(
+        return WorkerTasks.take(
                         worker,
                         context.principal().name(),
                         () -> usage.describe(topic.id(), BrokerRacks.of(metadata.image())))

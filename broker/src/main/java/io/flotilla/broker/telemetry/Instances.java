@@ -84,7 +84,7 @@ final class Instances {
         if (!subscriptions.hasConditions()) {
             return CompletableFuture.completedFuture(proceed.apply(subscriptions.select(client)));
         }
-        return Turns.take(matching, client.owner(), () -> subscriptions.select(client))
+        return WorkerTasks.take(matching, client.owner(), () -> subscriptions.select(client))
                 .thenApplyAsync(proceed, loop);
     }
 

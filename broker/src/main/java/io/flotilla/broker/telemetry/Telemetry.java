@@ -165,7 +165,7 @@ public final class Telemetry {
                 })
                 .thenCompose(instance -> push.metrics().length == 0
                         ? CompletableFuture.completedFuture(instance)
-                        : Turns.take(decoding, instance.client().owner(), () -> {
+                        : WorkerTasks.take(decoding, instance.client().owner(), () -> {
                             store(instance, push);
                             return instance;
                         }));

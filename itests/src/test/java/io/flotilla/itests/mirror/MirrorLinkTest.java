@@ -19,6 +19,7 @@ import io.flotilla.itests.harness.TestCertificates;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.handshake.ClientTls;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
@@ -192,8 +193,7 @@ class MirrorLinkTest {
                 "test",
                 1 << 20,
                 new ClientSecurity(
-                        new ClientSecurity.Tls(context, true),
-                        new ClientSecurity.Login("PLAIN", "admin", SaslBroker.PASSWORD)),
+                        new ClientTls(context, true), new ClientSecurity.Login("PLAIN", "admin", SaslBroker.PASSWORD)),
                 null);
     }
 

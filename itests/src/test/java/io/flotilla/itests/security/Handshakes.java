@@ -2,11 +2,11 @@ package io.flotilla.itests.security;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.SystemClock;
+import io.flotilla.broker.net.tls.ClientKeys;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.net.tls.TlsEngines;
-import io.flotilla.cli.tls.ClientKeys;
-import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.wire.handshake.ClientTls;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -63,7 +63,7 @@ final class Handshakes {
     }
 
     static SSLEngine console(TlsEngines broker) {
-        return client(new ClientSecurity.Tls(broker.anonymousClient(), true));
+        return client(new ClientTls(broker.anonymousClient(), true));
     }
 
     static SSLEngine commandLine(Map<String, String> properties) throws IOException {
@@ -106,7 +106,7 @@ final class Handshakes {
         engine.wrap(data, out);
     }
 
-    private static SSLEngine client(ClientSecurity.Tls tls) {
+    private static SSLEngine client(ClientTls tls) {
         SSLEngine engine = tls.context().createSSLEngine(HOST, 1);
         engine.setUseClientMode(true);
         engine.setSSLParameters(tls.parameters());

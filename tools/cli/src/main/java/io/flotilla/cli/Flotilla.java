@@ -1,6 +1,7 @@
 package io.flotilla.cli;
 
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.oauth.OAuthException;
 import io.flotilla.cli.access.AclCommand;
 import io.flotilla.cli.access.QuotaCommand;
 import io.flotilla.cli.access.UserCommand;
@@ -32,7 +33,6 @@ import io.flotilla.cli.server.StartCommand;
 import io.flotilla.cli.topic.TopicCommand;
 import io.flotilla.cli.transaction.TransactionCommand;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.oauth.OAuthException;
 import io.flotilla.schemas.client.RegistryException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.net.tls.ClientKeys;
 import io.flotilla.cli.ConsoleFixture.Visitor;
-import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.testing.Await;
 import io.flotilla.testing.FreePorts;

@@ -2,8 +2,8 @@ package io.flotilla.cli;
 
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.net.tls.ClientKeys;
 import io.flotilla.cli.server.BrowserRelay;
-import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.console.Console;
 import io.flotilla.console.ConsoleSettings;

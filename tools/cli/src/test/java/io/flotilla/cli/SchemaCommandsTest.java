@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.flotilla.broker.http.server.RelayedAddress;
+import io.flotilla.broker.net.tls.ClientKeys;
 import io.flotilla.cli.ConsoleFixture.Visitor;
 import io.flotilla.cli.local.Credentials;
 import io.flotilla.cli.local.PropertyFiles;
-import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.RegistryHttp;

@@ -45,6 +45,7 @@ import io.flotilla.console.web.Site;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.frame.ToolClientIds;
+import io.flotilla.wire.handshake.ClientTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -167,9 +168,9 @@ public final class Console implements AutoCloseable {
         ListenerConfig listener = settings.listener();
         // The broker's key only opens the connection: the relay replaces its principal before the first request, or
         // fails.
-        ClientSecurity.Tls trust = tls == null || !listener.protocol().usesTls()
+        ClientTls trust = tls == null || !listener.protocol().usesTls()
                 ? null
-                : new ClientSecurity.Tls(
+                : new ClientTls(
                         () -> tls.localClient(identity.vouchedUser() != null),
                         listener.settings().get(TlsProperties.VERIFY_HOST_NAMES),
                         List.of(),

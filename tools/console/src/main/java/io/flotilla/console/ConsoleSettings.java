@@ -9,7 +9,7 @@ import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.ConsoleProperties;
 import io.flotilla.broker.env.TrustedProxies;
-import io.flotilla.client.oauth.IssuerHttp;
+import io.flotilla.broker.oauth.IssuerHttp;
 import io.flotilla.console.oidc.OidcSettings;
 import io.flotilla.console.web.Policy;
 import io.flotilla.wire.frame.HostPort;

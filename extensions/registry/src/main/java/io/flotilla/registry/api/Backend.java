@@ -30,7 +30,7 @@ public final class Backend {
     final ParsedSchemas parsed;
     final Capacity capacity;
     final Executor answers;
-    final ParserTurns parsers;
+    final ParserSlots parsers;
     private final Follower follower;
     private final Writer writer;
 
@@ -54,7 +54,7 @@ public final class Backend {
         this.capacity = capacity;
         this.answers = answers;
         this.parsers =
-                new ParserTurns(parserThreads, threads -> core.scheduler().pool("registry-parser", threads));
+                new ParserSlots(parserThreads, threads -> core.scheduler().pool("registry-parser", threads));
     }
 
     /** Starts to answer; call it once the broker has loaded the cluster metadata. */

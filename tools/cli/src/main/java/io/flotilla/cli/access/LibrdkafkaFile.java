@@ -1,9 +1,9 @@
 package io.flotilla.cli.access;
 
 import io.flotilla.broker.config.read.LibrdkafkaNames;
+import io.flotilla.broker.net.tls.ClientKeys;
 import io.flotilla.cli.local.PropertyFiles;
 import io.flotilla.cli.options.CommandException;
-import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.flotilla.cli.oauth;
 
+import io.flotilla.broker.oauth.BearerToken;
+import io.flotilla.broker.oauth.OAuthException;
 import io.flotilla.cli.local.PropertyFiles;
-import io.flotilla.client.oauth.BearerToken;
-import io.flotilla.client.oauth.OAuthException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

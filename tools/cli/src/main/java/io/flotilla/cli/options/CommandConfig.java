@@ -8,15 +8,17 @@ import io.flotilla.broker.config.read.LibrdkafkaNames;
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.net.tls.ClientKeys;
+import io.flotilla.broker.oauth.OAuthException;
+import io.flotilla.broker.oauth.OAuthProperties;
+import io.flotilla.broker.oauth.RenewingToken;
+import io.flotilla.broker.oauth.ServiceLogin;
 import io.flotilla.cli.local.Credentials;
-import io.flotilla.cli.oauth.OAuthProperties;
 import io.flotilla.cli.oauth.PersonalLogin;
-import io.flotilla.cli.oauth.ServiceLogin;
 import io.flotilla.cli.oauth.TokenFile;
-import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.ClientSecurity;
-import io.flotilla.client.oauth.RenewingToken;
+import io.flotilla.wire.handshake.ClientTls;
 import io.flotilla.wire.sasl.KerberosException;
 import io.flotilla.wire.sasl.KerberosLogin;
 import io.flotilla.wire.sasl.ScramMechanism;
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +74,7 @@ public final class CommandConfig {
     private final List<String> contradictions = new ArrayList<>();
 
     /** Kept, so that all clients of a command share one token. */
-    private volatile @Nullable RenewingToken tokens;
+    private volatile @Nullable Supplier<String> tokens;
 
     /** Reads the file as Kafka's tools do: in ISO 8859-1, without spaces around values, and with its config providers. */
     public CommandConfig(Path file) {
@@ -255,7 +258,7 @@ public final class CommandConfig {
         return properties.getOrDefault("sasl.mechanism", "");
     }
 
-    private ClientSecurity.Tls tls(Consumer<String> warnings) {
+    private ClientTls tls(Consumer<String> warnings) {
         try {
             return ClientKeys.load(properties, warnings);
         } catch (IOException e) {
@@ -286,17 +289,29 @@ public final class CommandConfig {
         return new ClientSecurity.Login(mechanism(), user.reveal(), password.reveal());
     }
 
-    private RenewingToken tokens(Consumer<String> warnings) {
-        RenewingToken source = tokens;
+    private Supplier<String> tokens(Consumer<String> warnings) {
+        Supplier<String> source = tokens;
         if (source == null) {
-            source = property(OAuthProperties.ISSUER).isEmpty()
+            RenewingToken token = property(OAuthProperties.ISSUER).isEmpty()
                     ? serviceTokens(warnings)
                     : personalLogin(warnings).tokens();
+            source = () -> current(token);
             // A failure here names the issuer alone; during a login, it would look like a broker's.
             var unused = source.get();
             tokens = source;
         }
         return source;
+    }
+
+    /** The client retries after an outage of the issuer, but not after a refusal. */
+    private static String current(RenewingToken token) {
+        try {
+            return token.get();
+        } catch (OAuthException e) {
+            throw e.isOutage()
+                    ? ClientException.network(e.getMessage())
+                    : ClientException.authentication(e.getMessage());
+        }
     }
 
     private RenewingToken serviceTokens(Consumer<String> warnings) {

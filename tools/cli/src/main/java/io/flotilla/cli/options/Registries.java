@@ -1,7 +1,7 @@
 package io.flotilla.cli.options;
 
 import io.flotilla.broker.config.ConfigException;
-import io.flotilla.cli.tls.ClientKeys;
+import io.flotilla.broker.net.tls.ClientKeys;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.ClientSecurity;
@@ -10,6 +10,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.RegistryHttp;
 import io.flotilla.schemas.client.RegistryUrls;
+import io.flotilla.wire.handshake.ClientTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -119,7 +120,7 @@ public final class Registries {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-        ClientSecurity.Tls tls = registryTls();
+        ClientTls tls = registryTls();
         return client(urls.bases(), tls == null ? kafka.tls() : tls, () -> login == null ? inherited(kafka) : login);
     }
 
@@ -144,13 +145,13 @@ public final class Registries {
 
     private RegistryClient own(List<String> urls) {
         ClientSecurity kafka = security();
-        ClientSecurity.Tls tls = registryTls();
+        ClientTls tls = registryTls();
         String login = registryLogin();
         return client(urls, tls == null ? kafka.tls() : tls, () -> login == null ? inherited(kafka) : login);
     }
 
     private static RegistryClient client(
-            List<String> urls, ClientSecurity.@Nullable Tls tls, Supplier<@Nullable String> authorization) {
+            List<String> urls, @Nullable ClientTls tls, Supplier<@Nullable String> authorization) {
         RegistryHttp http = new RegistryHttp(urls, tls == null ? null : tls.context(), TIMEOUT);
         return new RegistryClient((method, target, json) -> {
             // A command may outlive a token.
@@ -199,7 +200,7 @@ public final class Registries {
         }
     }
 
-    private ClientSecurity.@Nullable Tls registryTls() {
+    private @Nullable ClientTls registryTls() {
         Map<String, String> ssl = new HashMap<>();
         ClientKeys.PROPERTIES.stream()
                 .filter(name -> !property(PREFIX + name).isEmpty())

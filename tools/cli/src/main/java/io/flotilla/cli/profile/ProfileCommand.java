@@ -1,6 +1,6 @@
 package io.flotilla.cli.profile;
 
-import io.flotilla.cli.oauth.OAuthProperties;
+import io.flotilla.broker.oauth.OAuthProperties;
 import io.flotilla.cli.options.CommandConfig;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.ConnectionOptions;

@@ -3,13 +3,12 @@ package io.flotilla.cli.oauth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.client.ClientException;
-import io.flotilla.client.oauth.BearerToken;
-import io.flotilla.client.oauth.DeviceFlow;
-import io.flotilla.client.oauth.Discovery;
-import io.flotilla.client.oauth.IssuerHttp;
-import io.flotilla.client.oauth.OAuthClient;
-import io.flotilla.client.oauth.RenewingToken;
+import io.flotilla.broker.oauth.BearerToken;
+import io.flotilla.broker.oauth.Discovery;
+import io.flotilla.broker.oauth.IssuerHttp;
+import io.flotilla.broker.oauth.OAuthClient;
+import io.flotilla.broker.oauth.OAuthException;
+import io.flotilla.broker.oauth.RenewingToken;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +77,7 @@ class PersonalLoginTest {
         assertThat(List.of(tokens.get(), tokens.get())).containsOnly("stored");
 
         now = now.plusSeconds(5);
-        assertThatThrownBy(tokens::get).isInstanceOfSatisfying(ClientException.class, e -> assertThat(e.retriable())
+        assertThatThrownBy(tokens::get).isInstanceOfSatisfying(OAuthException.class, e -> assertThat(e.isOutage())
                 .isTrue());
         assertThat(tokens.get()).startsWith("eyJ");
     }

@@ -1,12 +1,10 @@
 package io.flotilla.client.connection;
 
+import io.flotilla.wire.handshake.ClientTls;
 import io.flotilla.wire.handshake.SaslLogin;
 import io.flotilla.wire.sasl.KerberosLogin;
-import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,42 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param login null for no SASL
  */
 @NullMarked
-public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
+public record ClientSecurity(
+        @Nullable ClientTls tls, @Nullable Login login) {
     public static final ClientSecurity PLAINTEXT = new ClientSecurity(null, null);
-
-    /**
-     * The settings of TLS.
-     *
-     * @param contexts gives each new connection the trusted authorities, and the client's certificate if it has one
-     * @param verifiesHostName whether a broker's certificate must name the host that the client dialed
-     * @param versions the versions of TLS to offer; empty for the context's
-     * @param suites the cipher suites to offer; empty for the context's
-     */
-    public record Tls(
-            Supplier<SSLContext> contexts, boolean verifiesHostName, List<String> versions, List<String> suites) {
-        public Tls(SSLContext context, boolean verifiesHostName) {
-            this(() -> context, verifiesHostName, List.of(), List.of());
-        }
-
-        public SSLContext context() {
-            return contexts.get();
-        }
-
-        /** Returns the parameters for one connection. */
-        public SSLParameters parameters() {
-            SSLParameters parameters = context().getDefaultSSLParameters();
-            if (verifiesHostName) {
-                parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            }
-            if (!versions.isEmpty()) {
-                parameters.setProtocols(versions.toArray(String[]::new));
-            }
-            if (!suites.isEmpty()) {
-                parameters.setCipherSuites(suites.toArray(String[]::new));
-            }
-            return parameters;
-        }
-    }
 
     /**
      * The credentials for SASL.

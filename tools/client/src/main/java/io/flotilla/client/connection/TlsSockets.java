@@ -2,6 +2,7 @@ package io.flotilla.client.connection;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.handshake.ClientTls;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.cert.CertPathBuilderException;
@@ -16,7 +17,7 @@ final class TlsSockets {
     private TlsSockets() {}
 
     /** Completes the handshake. The caller closes {@code plain} if that fails. */
-    static Socket handshake(Socket plain, HostPort address, ClientSecurity.Tls tls, int timeoutMs) {
+    static Socket handshake(Socket plain, HostPort address, ClientTls tls, int timeoutMs) {
         try {
             SSLSocket socket = (SSLSocket)
                     tls.context().getSocketFactory().createSocket(plain, address.host(), address.port(), true);

@@ -1,7 +1,7 @@
 package io.flotilla.console.oidc;
 
-import io.flotilla.client.oauth.BearerToken;
-import io.flotilla.client.oauth.OAuthException;
+import io.flotilla.broker.oauth.BearerToken;
+import io.flotilla.broker.oauth.OAuthException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

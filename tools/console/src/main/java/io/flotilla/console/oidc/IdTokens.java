@@ -5,7 +5,7 @@ import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.flotilla.broker.authn.jwt.InvalidTokenException;
 import io.flotilla.broker.authn.jwt.KeySet;
-import io.flotilla.client.oauth.OAuthException;
+import io.flotilla.broker.oauth.OAuthException;
 import java.text.ParseException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,9 +1,9 @@
 package io.flotilla.console.web;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.oauth.OAuthException;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.ClientSecurity;
-import io.flotilla.client.oauth.OAuthException;
 import io.flotilla.console.oidc.Grant;
 import io.flotilla.console.oidc.Issuer;
 import io.flotilla.console.oidc.OidcSettings;

@@ -12,13 +12,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class ParserTurnsTest {
+class ParserSlotsTest {
     @Test
     void aClientWithManyRequestsHoldsOneThreadAndIsTheOnlyOneRefused() {
         Queue<Runnable> pool = new ArrayDeque<>();
         List<String> ran = new ArrayList<>();
         List<String> refused = new ArrayList<>();
-        ParserTurns turns = new ParserTurns(2, threads -> pool::add);
+        ParserSlots turns = new ParserSlots(2, threads -> pool::add);
         for (int i = 0; i < 600; i++) {
             turns.execute("heavy", () -> ran.add("heavy"), () -> refused.add("heavy"));
         }
@@ -35,7 +35,7 @@ class ParserTurnsTest {
     @Test
     void longRequestsThatUseEveryTurnDelayNoOtherClient() throws InterruptedException {
         List<ExecutorService> pools = new ArrayList<>();
-        ParserTurns turns = new ParserTurns(2, threads -> {
+        ParserSlots turns = new ParserSlots(2, threads -> {
             pools.add(Executors.newFixedThreadPool(threads));
             return pools.get(0);
         });

@@ -1,4 +1,4 @@
-package io.flotilla.cli.oauth;
+package io.flotilla.broker.oauth;
 
 import io.flotilla.broker.config.properties.LinkTokenProvider;
 import java.util.List;

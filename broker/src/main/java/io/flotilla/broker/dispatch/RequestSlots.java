@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Limits how many asynchronous tasks run at once, and starts the others in order. Belongs to the thread of its executor. */
 @NullMarked
-final class Turns {
+final class RequestSlots {
     private final int maxRunning;
     private final BooleanSupplier mayExceed;
     private final Executor executor;
@@ -19,7 +19,7 @@ final class Turns {
     private int running;
 
     /** @param mayExceed whether one more task may start beyond {@code maxRunning}; asked whenever a task arrives, starts or ends */
-    Turns(int maxRunning, BooleanSupplier mayExceed, Executor executor) {
+    RequestSlots(int maxRunning, BooleanSupplier mayExceed, Executor executor) {
         this.maxRunning = maxRunning;
         this.mayExceed = mayExceed;
         this.executor = executor;

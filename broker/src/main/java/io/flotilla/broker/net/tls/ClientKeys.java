@@ -1,15 +1,10 @@
-package io.flotilla.cli.tls;
+package io.flotilla.broker.net.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.config.read.Property;
-import io.flotilla.broker.net.tls.KeySource;
-import io.flotilla.broker.net.tls.KeyStores;
-import io.flotilla.broker.net.tls.OwnKeys;
-import io.flotilla.broker.net.tls.StorePassword;
-import io.flotilla.broker.net.tls.TlsOffer;
-import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.wire.handshake.ClientTls;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -66,8 +61,7 @@ public final class ClientKeys {
      * @param warnings takes a sentence for each key or cipher suite that is skipped
      * @throws IOException naming the property and what is wrong with it
      */
-    public static ClientSecurity.Tls load(Map<String, String> properties, Consumer<String> warnings)
-            throws IOException {
+    public static ClientTls load(Map<String, String> properties, Consumer<String> warnings) throws IOException {
         try {
             return new ClientKeys(properties, warnings).tls();
         } catch (GeneralSecurityException e) {
@@ -80,7 +74,7 @@ public final class ClientKeys {
         return Objects.requireNonNullElse(new ClientKeys(properties, warning -> {}).authorities(), List.of());
     }
 
-    private ClientSecurity.Tls tls() throws IOException, GeneralSecurityException {
+    private ClientTls tls() throws IOException, GeneralSecurityException {
         OwnKeys keys = keys();
         boolean verifies = verifies();
         SSLContext context = SSLContext.getInstance("TLS");
@@ -97,7 +91,7 @@ public final class ClientKeys {
             warnings.accept("presenting no certificate: " + offer.keyProblem());
         }
         boolean verifiesHostName = verifies && !"".equals(properties.get(TlsProperties.VERIFY_HOST_NAMES.name()));
-        return new ClientSecurity.Tls(() -> context, verifiesHostName, offer.versions(), offer.suites());
+        return new ClientTls(() -> context, verifiesHostName, offer.versions(), offer.suites());
     }
 
     private boolean verifies() throws IOException {

@@ -1,6 +1,6 @@
-package io.flotilla.client.oauth;
+package io.flotilla.broker.oauth;
 
-import io.flotilla.client.oauth.IssuerHttp.Answer;
+import io.flotilla.broker.oauth.IssuerHttp.Answer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

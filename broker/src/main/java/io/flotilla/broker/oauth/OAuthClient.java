@@ -1,8 +1,8 @@
-package io.flotilla.client.oauth;
+package io.flotilla.broker.oauth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.client.oauth.IssuerHttp.Answer;
+import io.flotilla.broker.oauth.IssuerHttp.Answer;
 import java.net.URLEncoder;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -80,7 +80,7 @@ public final class OAuthClient {
         return "The issuer refused the login" + (error.matches("\\w{1,40}") ? " (" + error + "). " : ". ") + advice;
     }
 
-    Answer requireSuccess(Answer answer) {
+    public Answer requireSuccess(Answer answer) {
         String error = answer.text("error");
         return switch (answer.status()) {
             case 200, 204 -> answer;
@@ -92,7 +92,7 @@ public final class OAuthClient {
         };
     }
 
-    Answer post(String url, Map<String, String> fields) {
+    public Answer post(String url, Map<String, String> fields) {
         Map<String, String> form = new LinkedHashMap<>(fields);
         String authorization =
                 switch (secret.isEmpty() ? SecretIn.FORM : secretIn.get()) {

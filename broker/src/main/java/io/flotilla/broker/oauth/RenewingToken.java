@@ -1,6 +1,5 @@
-package io.flotilla.client.oauth;
+package io.flotilla.broker.oauth;
 
-import io.flotilla.client.ClientException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,7 +22,7 @@ public final class RenewingToken implements Supplier<String> {
         this.clock = clock;
     }
 
-    /** May block. Throws a {@link ClientException}, which is retriable if the issuer is down and the last token has expired. */
+    /** May block. Throws an {@link OAuthException}, which is an outage if the issuer is down and the last token has expired. */
     @Override
     public String get() {
         lock.lock();
@@ -41,11 +40,8 @@ public final class RenewingToken implements Supplier<String> {
         try {
             return source.get();
         } catch (OAuthException e) {
-            if (!e.isOutage()) {
-                throw ClientException.authentication(e.getMessage());
-            }
-            if (current == null || !clock.instant().isBefore(current.expires())) {
-                throw ClientException.network(e.getMessage());
+            if (!e.isOutage() || current == null || !clock.instant().isBefore(current.expires())) {
+                throw e;
             }
             return new BearerToken(current.value(), clock.instant().plus(RETRY_PAUSE), current.expires());
         }

@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
  * Lets clients take turns to parse, because one check against a long history can take minutes. Each client runs one request at a time,
  * and a long request lets others go first between its steps. Thread-safe. {@link RestApi} limits the requests of all clients together.
  */
-final class ParserTurns {
+final class ParserSlots {
     private static final int MAX_WAITING_PER_CLIENT = 512;
 
     /** Requests that hold a thread while they wait for their next turn. */
@@ -29,7 +29,7 @@ final class ParserTurns {
      *
      * @param newPool makes a pool of so many threads, which runs its tasks in order
      */
-    ParserTurns(int running, IntFunction<Executor> newPool) {
+    ParserSlots(int running, IntFunction<Executor> newPool) {
         this.pool = newPool.apply(running + MAX_PAUSED);
         this.turns = new Semaphore(running, true);
     }

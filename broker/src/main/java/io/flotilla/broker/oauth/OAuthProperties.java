@@ -1,7 +1,6 @@
-package io.flotilla.cli.oauth;
+package io.flotilla.broker.oauth;
 
-import io.flotilla.cli.tls.ClientKeys;
-import io.flotilla.client.oauth.IssuerHttp;
+import io.flotilla.broker.net.tls.ClientKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -13,14 +12,14 @@ import java.util.stream.Collectors;
 public final class OAuthProperties {
     public static final String ISSUER = "oidc.issuer.url";
 
-    static final String OIDC = "oidc.";
-    static final String OIDC_ID = "oidc.client.id";
-    static final String OIDC_SECRET = "oidc.client.secret";
-    static final String OIDC_SCOPES = "oidc.scopes";
-    static final String OIDC_AUDIENCE = "oidc.audience";
-    static final String OIDC_USE_ID_TOKEN = "oidc.use.id.token";
+    public static final String OIDC = "oidc.";
+    public static final String OIDC_ID = "oidc.client.id";
+    public static final String OIDC_SECRET = "oidc.client.secret";
+    public static final String OIDC_SCOPES = "oidc.scopes";
+    public static final String OIDC_AUDIENCE = "oidc.audience";
+    public static final String OIDC_USE_ID_TOKEN = "oidc.use.id.token";
 
-    static final String ENDPOINT = "sasl.oauthbearer.token.endpoint.url";
+    public static final String ENDPOINT = "sasl.oauthbearer.token.endpoint.url";
     static final String ID = "sasl.oauthbearer.client.credentials.client.id";
     static final String SECRET = "sasl.oauthbearer.client.credentials.client.secret";
     static final String SCOPE = "sasl.oauthbearer.scope";
@@ -48,7 +47,7 @@ public final class OAuthProperties {
 
     private final Map<String, String> values;
 
-    OAuthProperties(Map<String, String> values) {
+    public OAuthProperties(Map<String, String> values) {
         this.values = values;
     }
 
@@ -58,17 +57,17 @@ public final class OAuthProperties {
     }
 
     /** Returns a value; empty if it is unset. */
-    String get(String name) {
+    public String get(String name) {
         return values.getOrDefault(name, "");
     }
 
-    boolean isTrue(String name) {
+    public boolean isTrue(String name) {
         require(get(name).matches("(?i)(true|false)?"), name + " must be true or false");
         return Boolean.parseBoolean(get(name));
     }
 
     /** Returns connections to the issuer that use the {@code ssl.*} properties behind a prefix. */
-    IssuerHttp http(String prefix, Consumer<String> warnings) {
+    public IssuerHttp http(String prefix, Consumer<String> warnings) {
         Map<String, String> ssl = ClientKeys.PROPERTIES.stream()
                 .filter(name -> !get(prefix + name).isEmpty())
                 .collect(Collectors.toMap(name -> name, name -> get(prefix + name)));
@@ -80,7 +79,7 @@ public final class OAuthProperties {
         }
     }
 
-    static void require(boolean holds, String otherwise) {
+    public static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new IllegalArgumentException(otherwise);
         }

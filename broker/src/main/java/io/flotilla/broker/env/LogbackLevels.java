@@ -1,9 +1,8 @@
-package io.flotilla.cli.server;
+package io.flotilla.broker.env;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import io.flotilla.broker.env.LogLevels;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;

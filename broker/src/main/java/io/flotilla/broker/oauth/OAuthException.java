@@ -1,4 +1,4 @@
-package io.flotilla.client.oauth;
+package io.flotilla.broker.oauth;
 
 /** A login or a renewal has failed. The message is for the user, and holds no token. */
 public final class OAuthException extends RuntimeException {

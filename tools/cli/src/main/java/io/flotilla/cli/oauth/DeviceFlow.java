@@ -1,6 +1,9 @@
-package io.flotilla.client.oauth;
+package io.flotilla.cli.oauth;
 
-import io.flotilla.client.oauth.IssuerHttp.Answer;
+import io.flotilla.broker.oauth.Discovery;
+import io.flotilla.broker.oauth.IssuerHttp.Answer;
+import io.flotilla.broker.oauth.OAuthClient;
+import io.flotilla.broker.oauth.OAuthException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

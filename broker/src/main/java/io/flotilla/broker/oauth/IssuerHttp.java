@@ -1,4 +1,4 @@
-package io.flotilla.client.oauth;
+package io.flotilla.broker.oauth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -42,7 +42,7 @@ public final class IssuerHttp {
         }
 
         /** Returns a member that counts seconds, if it is positive. Some issuers write it as a text. */
-        Optional<Duration> seconds(String name) {
+        public Optional<Duration> seconds(String name) {
             String digits = json.get(name) instanceof Number number ? Long.toString(number.longValue()) : text(name);
             return digits.matches("[1-9]\\d{0,9}")
                     ? Optional.of(Duration.ofSeconds(Long.parseLong(digits)))

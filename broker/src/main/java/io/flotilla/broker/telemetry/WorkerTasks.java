@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Runs a request's work off the event loops. */
-final class Turns {
-    private Turns() {}
+final class WorkerTasks {
+    private WorkerTasks() {}
 
     /** If too much work waits, the result fails with an error after which clients try again later. */
     static <T> CompletableFuture<T> take(FairWorkers workers, String owner, Supplier<T> work) {

@@ -1,21 +1,16 @@
-package io.flotilla.cli.oauth;
+package io.flotilla.broker.oauth;
 
-import static io.flotilla.cli.oauth.OAuthProperties.ENDPOINT;
-import static io.flotilla.cli.oauth.OAuthProperties.HANDLER;
-import static io.flotilla.cli.oauth.OAuthProperties.ID;
-import static io.flotilla.cli.oauth.OAuthProperties.ISSUER;
-import static io.flotilla.cli.oauth.OAuthProperties.RETRIEVER;
-import static io.flotilla.cli.oauth.OAuthProperties.SCOPE;
-import static io.flotilla.cli.oauth.OAuthProperties.SECRET;
-import static io.flotilla.cli.oauth.OAuthProperties.URLENCODE;
-import static io.flotilla.cli.oauth.OAuthProperties.require;
+import static io.flotilla.broker.oauth.OAuthProperties.ENDPOINT;
+import static io.flotilla.broker.oauth.OAuthProperties.HANDLER;
+import static io.flotilla.broker.oauth.OAuthProperties.ID;
+import static io.flotilla.broker.oauth.OAuthProperties.ISSUER;
+import static io.flotilla.broker.oauth.OAuthProperties.RETRIEVER;
+import static io.flotilla.broker.oauth.OAuthProperties.SCOPE;
+import static io.flotilla.broker.oauth.OAuthProperties.SECRET;
+import static io.flotilla.broker.oauth.OAuthProperties.URLENCODE;
+import static io.flotilla.broker.oauth.OAuthProperties.require;
 
-import io.flotilla.client.oauth.BearerToken;
-import io.flotilla.client.oauth.IssuerHttp;
-import io.flotilla.client.oauth.OAuthClient;
-import io.flotilla.client.oauth.OAuthClient.SecretIn;
-import io.flotilla.client.oauth.OAuthException;
-import io.flotilla.client.oauth.RenewingToken;
+import io.flotilla.broker.oauth.OAuthClient.SecretIn;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

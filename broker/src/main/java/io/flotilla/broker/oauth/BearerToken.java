@@ -1,8 +1,8 @@
-package io.flotilla.client.oauth;
+package io.flotilla.broker.oauth;
 
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
-import io.flotilla.client.oauth.IssuerHttp.Answer;
+import io.flotilla.broker.oauth.IssuerHttp.Answer;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
