@@ -86,7 +86,7 @@ class WallsTest {
     /** The real adapters of the ports, which are there to ask the operating system. */
     private static final DescribedPredicate<JavaClass> ADAPTERS = in(
                     "io.flotilla.cli..", "io.flotilla.client..", "io.flotilla.console..", "io.flotilla.log.fs..")
-            .or(in("io.flotilla.s3..", "io.flotilla.azure.."))
+            .or(in("io.flotilla.s3..", "io.flotilla.azure..", "io.flotilla.broker.oauth"))
             .or(named("io.flotilla.log.remote.store.StartProbe"))
             .or(named("io.flotilla.broker.env.System"))
             .or(named("io.flotilla.broker.http.server.RelayedAddress"))
@@ -181,7 +181,7 @@ class WallsTest {
     }
 
     /**
-     * Reading a user's properties and Kerberos files, and sending stored records without a copy are the things outside {@code log.fs} that a
+     * Reading a user's properties and login files, and sending stored records without a copy are the things outside {@code log.fs} that a
      * broker needs from the file system; the command, the certificate authority and the build-time generator are not part of a running broker.
      */
     @Test
@@ -190,6 +190,8 @@ class WallsTest {
                 .that(not(in("io.flotilla.log.fs..", "io.flotilla.cli..", "io.flotilla.wire.schema.."))
                         .and(not(named("io.flotilla.broker.config.read.PropertyFile")))
                         .and(not(named("io.flotilla.wire.sasl.Kerberos")))
+                        .and(not(named("io.flotilla.broker.oauth.ServiceLogin")))
+                        .and(not(named("io.flotilla.broker.net.tls.ClientKeys")))
                         .and(not(in("io.flotilla.client.tls")))
                         .and(not(named("io.flotilla.broker.net.FileParts"))))
                 .should()
@@ -405,7 +407,10 @@ class WallsTest {
                 .should()
                 .dependOnClassesThat(in("io.flotilla.raft..", "io.flotilla.broker..")
                         .or(in("io.flotilla.wire..")
-                                .and(not(in("io.flotilla.wire.record..", "io.flotilla.wire.format")))))
+                                .and(not(in(
+                                        "io.flotilla.wire.record..",
+                                        "io.flotilla.wire.format",
+                                        "io.flotilla.wire.text")))))
                 .check(PRODUCT);
     }
 
@@ -444,6 +449,23 @@ class WallsTest {
     }
 
     @Test
+    void noExtensionKnowsATool() {
+        noClasses()
+                .that(inModulesOf("extensions/"))
+                .should()
+                .dependOnClassesThat(inModulesOf("tools/"))
+                .check(PRODUCT);
+    }
+
+    /** A module's package has the name of its folder. */
+    private static DescribedPredicate<JavaClass> inModulesOf(String folder) {
+        return in(MODULES.stream()
+                .filter(module -> module.startsWith(folder))
+                .map(module -> "io.flotilla." + module.substring(folder.length()) + "..")
+                .toArray(String[]::new));
+    }
+
+    @Test
     void theClientKnowsTheProtocolOnly() {
         noClasses()
                 .that()
@@ -454,7 +476,7 @@ class WallsTest {
                 .check(PRODUCT);
     }
 
-    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate, the verifier of tokens, the HTTP server, the memory plan and the codes of ACLs. */
+    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate, the verifier and the client of tokens, the HTTP server, the memory plan and the codes of ACLs. */
     @Test
     void theConsoleIsAClient() {
         noClasses()
@@ -467,6 +489,7 @@ class WallsTest {
                                 "io.flotilla.broker.env",
                                 "io.flotilla.broker.net.tls",
                                 "io.flotilla.broker.authn.jwt",
+                                "io.flotilla.broker.oauth",
                                 "io.flotilla.broker.memory",
                                 "io.flotilla.broker.http.server")))
                         .and(not(belongToAnyOf(Operation.class, ResourceType.class))))

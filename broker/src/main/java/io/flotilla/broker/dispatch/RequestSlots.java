@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Limits how many asynchronous tasks run at once, and starts the others in order. Belongs to the thread of its executor. */
+/** Limits how many large requests run at once, and starts the others in order. More may run while the heap has space. Belongs to the thread of its executor. */
 @NullMarked
 final class RequestSlots {
     private final int maxRunning;

@@ -1,23 +1,25 @@
 package io.flotilla.broker.env;
 
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.SortedMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
- * The log levels of this process. SLF4J cannot change them, so whoever brings the logging backend provides this as a service.
+ * The log levels of this process. SLF4J cannot change them, so this needs Logback, which the distribution brings.
  * Levels have Kafka's names, from TRACE to FATAL. Implementations are thread-safe.
  */
 @NullMarked
 public interface LogLevels {
     String ROOT = "root";
 
-    /** Returns the service on the class path, if there is one. */
+    /** Empty in a program that embeds a broker and logs through another back end. */
     static Optional<LogLevels> find() {
-        return ServiceLoader.load(LogLevels.class, LogLevels.class.getClassLoader())
-                .findFirst();
+        // By name, because such a program may lack Logback's classes.
+        boolean isLogback =
+                LoggerFactory.getILoggerFactory().getClass().getName().equals("ch.qos.logback.classic.LoggerContext");
+        return isLogback ? Optional.of(new LogbackLevels()) : Optional.empty();
     }
 
     /** Returns every logger's effective level, by the logger's name. */

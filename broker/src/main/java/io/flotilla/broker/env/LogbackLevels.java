@@ -11,20 +11,17 @@ import org.slf4j.LoggerFactory;
 
 /** Reads and sets the levels of Logback's loggers. Logback has no FATAL and logs nothing above ERROR, so FATAL is its OFF. */
 @NullMarked
-public final class LogbackLevels implements LogLevels {
+final class LogbackLevels implements LogLevels {
     private static final String FATAL = "FATAL";
 
     @Override
     public SortedMap<String, String> all() {
         SortedMap<String, String> levels = new TreeMap<>();
-        // A program that embeds a broker may log through another backend.
-        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            for (Logger logger : context.getLoggerList()) {
-                Level level = logger.getEffectiveLevel();
-                levels.put(
-                        logger.getName().equals(Logger.ROOT_LOGGER_NAME) ? ROOT : logger.getName(),
-                        level.equals(Level.OFF) ? FATAL : level.toString());
-            }
+        for (Logger logger : ((LoggerContext) LoggerFactory.getILoggerFactory()).getLoggerList()) {
+            Level level = logger.getEffectiveLevel();
+            levels.put(
+                    logger.getName().equals(Logger.ROOT_LOGGER_NAME) ? ROOT : logger.getName(),
+                    level.equals(Level.OFF) ? FATAL : level.toString());
         }
         return levels;
     }

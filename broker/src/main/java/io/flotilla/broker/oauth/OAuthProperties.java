@@ -27,7 +27,7 @@ public final class OAuthProperties {
     static final String HANDLER = "sasl.login.callback.handler.class";
     static final String RETRIEVER = "sasl.oauthbearer.jwt.retriever.class";
 
-    /** All that the command reads, except {@code oidc.ssl.*}. */
+    /** All that a login reads, except {@code oidc.ssl.*}. */
     public static final Set<String> NAMES = Set.of(
             ISSUER,
             OIDC_ID,

@@ -55,9 +55,7 @@ public final class LinkOAuthProperties {
             }
         }
         JaasEntry jaas = link.get(MirrorLinkProperties.JAAS_CONFIG);
-        return PROVIDER.orElseThrow(() -> new IllegalArgumentException(
-                        "an embedded broker needs Flotilla's cli jar on its class path for OAUTHBEARER"))
-                .tokens(values, jaas == null ? Map.of() : jaas.revealOptions());
+        return PROVIDER.orElseThrow().tokens(values, jaas == null ? Map.of() : jaas.revealOptions());
     }
 
     private static void text(String name, String doc) {

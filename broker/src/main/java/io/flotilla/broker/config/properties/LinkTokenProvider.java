@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Gets the OAuth tokens of mirror links. Module {@code cli} provides it through {@link java.util.ServiceLoader}, so that links and
- * commands share one OAuth client. Thread-safe.
+ * Gets the OAuth tokens of mirror links. Package {@code oauth} provides it through {@link java.util.ServiceLoader}, because it
+ * belongs to a higher layer than the properties that it checks. Thread-safe.
  */
 @NullMarked
 public interface LinkTokenProvider {

@@ -1,4 +1,4 @@
-/** The command's logins with OAuth: a service's by Kafka's client properties, and a person's by the device flow. */
+/** A person's OAuth login by the device flow, which a profile keeps. */
 @NullMarked
 package io.flotilla.cli.oauth;
 
