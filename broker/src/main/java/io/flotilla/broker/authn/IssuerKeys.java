@@ -7,6 +7,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.wire.text.ControlCharacters;
 import java.io.IOException;
 import java.net.URI;
 import java.text.ParseException;
@@ -124,7 +125,7 @@ final class IssuerKeys {
 
     private void warnOnce(List<String> problems) {
         if (!problems.isEmpty() && !problems.equals(keys.skipped())) {
-            String text = String.join("; ", problems).replaceAll("\\p{Cntrl}", "?");
+            String text = ControlCharacters.hide(String.join("; ", problems));
             LOG.warn(
                     "Skipping unusable keys of the OAuth issuer: {}",
                     text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARACTERS)));

@@ -1,6 +1,8 @@
 package io.flotilla.broker.clock;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.wire.text.Amounts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -231,10 +233,6 @@ public final class ClusterClock implements Clock {
     }
 
     private static String amount(long ms) {
-        double seconds = Math.abs(ms) / 1e3;
-        if (seconds >= 2 * 86_400) {
-            return Math.round(seconds / 86_400) + " days";
-        }
-        return seconds >= 2 * 60 ? Math.round(seconds / 60) + " min" : Math.round(seconds) + " s";
+        return Amounts.duration(Duration.ofSeconds(Math.round(Math.abs(ms) / 1e3)));
     }
 }

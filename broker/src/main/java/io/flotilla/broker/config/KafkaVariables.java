@@ -4,6 +4,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.PropertyFile.Entry;
 import io.flotilla.broker.config.read.UnreadableFileException;
+import io.flotilla.wire.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,9 +65,7 @@ final class KafkaVariables {
     }
 
     private void warn(String warning, String variable) {
-        variablesByWarning
-                .computeIfAbsent(warning, first -> new ArrayList<>())
-                .add(variable.replaceAll("\\p{Cntrl}", "?"));
+        variablesByWarning.computeIfAbsent(warning, first -> new ArrayList<>()).add(ControlCharacters.hide(variable));
     }
 
     /** Whether the value only starts in the next line, or is the head of a PEM block. */

@@ -28,6 +28,7 @@ import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RegisterBrokerResponse;
 import io.flotilla.wire.message.UnregisterBrokerResponse;
+import io.flotilla.wire.text.Uuids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -78,9 +79,9 @@ final class BrokerRegistration {
         String foundingId = state.foundingId;
         if (clusterId == null) {
             String given = givenClusterId(request);
-            clusterId = given == null ? Identifiers.text(Identifiers.random(random)) : given;
+            clusterId = given == null ? Uuids.text(Identifiers.random(random)) : given;
             if (given != null && request.clusterId() == null) {
-                foundingId = Identifiers.text(Identifiers.random(random));
+                foundingId = Uuids.text(Identifiers.random(random));
             }
             records.add(RecordType.encode(new ClusterIdRecord(
                     clusterId,

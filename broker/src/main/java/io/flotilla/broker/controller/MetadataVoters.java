@@ -6,7 +6,6 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Disks;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;
@@ -14,6 +13,7 @@ import io.flotilla.wire.message.ClusterVotersRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.RemoveRaftVoterResponse;
+import io.flotilla.wire.text.Uuids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -101,7 +101,7 @@ final class MetadataVoters {
         if (isAsked && disks != null && !disks.directories().contains(directory)) {
             throw new Refusal(
                     otherwise,
-                    "Broker %d has no log directory with the id %s".formatted(broker, Identifiers.text(directory)));
+                    "Broker %d has no log directory with the id %s".formatted(broker, Uuids.text(directory)));
         }
     }
 }

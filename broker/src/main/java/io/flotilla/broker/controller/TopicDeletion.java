@@ -16,7 +16,6 @@ import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
@@ -29,6 +28,7 @@ import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
 import io.flotilla.wire.message.Message;
+import io.flotilla.wire.text.Uuids;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -81,7 +81,7 @@ final class TopicDeletion {
         try {
             if (repeated.contains(asked)) {
                 throw Duplicates.refusal(
-                        "topic " + (asked.name() == null ? Identifiers.text(asked.topicId()) : asked.name()));
+                        "topic " + (asked.name() == null ? Uuids.text(asked.topicId()) : asked.name()));
             }
             TopicInfo topic = find(asked.name(), asked.topicId());
             if (mayDeleteAll || permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
@@ -164,7 +164,7 @@ final class TopicDeletion {
         TopicInfo topic = byId ? state.topicsById.get(id) : state.topicsByName.get(name);
         if (topic == null) {
             throw byId
-                    ? new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + Identifiers.text(id))
+                    ? new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + Uuids.text(id))
                     : new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + name + "' does not exist");
         }
         return topic;

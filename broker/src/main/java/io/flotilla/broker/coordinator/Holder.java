@@ -1,6 +1,7 @@
 package io.flotilla.broker.coordinator;
 
 import io.flotilla.broker.security.Principal;
+import io.flotilla.wire.text.ControlCharacters;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,6 @@ public record Holder(@Nullable Principal principal, String pattern) {
 
     @Override
     public String toString() {
-        return pattern + (principal == null ? "" : " of " + principal.toString().replaceAll("\\p{Cc}", "?"));
+        return pattern + (principal == null ? "" : " of " + ControlCharacters.hide(principal.toString()));
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.coordinator;
 
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.wire.record.TransactionMarker;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
     private volatile Tenure<S> tenure;
 
     /** How long this replica leads next time before it passes on what it cannot read. */
-    private long passOnMs = MIN_PASS_ON_MS;
+    private final Backoff passOnDelay = new Backoff(MIN_PASS_ON_MS, MAX_PASS_ON_MS);
 
     /**
      * @param name of the partition, for log lines and failures
@@ -225,7 +226,6 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
                 passOn(unreadable);
             }
         };
-        partition.loop().schedule(handOver, passOnMs);
-        passOnMs = Math.min(2 * passOnMs, MAX_PASS_ON_MS);
+        partition.loop().schedule(handOver, passOnDelay.nextMs());
     }
 }

@@ -7,7 +7,6 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.Retry;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
@@ -25,6 +24,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.ReplicaCodes;
+import io.flotilla.wire.text.Uuids;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +112,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         TopicInfo topic = image.get().topic(request.topicId());
         String unknown = request.topicId().equals(PartitionId.METADATA.topicId())
                 ? "__cluster_metadata"
-                : Identifiers.text(request.topicId());
+                : Uuids.text(request.topicId());
         return List.of(Change.ofTopic(
                 topic == null ? unknown : topic.name(),
                 "unsafe recovery of partition " + request.partition(),

@@ -9,6 +9,7 @@ import io.flotilla.broker.env.TlsContext;
 import io.flotilla.broker.net.tls.DialingEngines;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.net.tls.TlsEngines;
+import io.flotilla.wire.text.ControlCharacters;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -265,7 +266,7 @@ final class TlsConnection extends NettyConnection {
         while (cause.getCause() != null && cause.getCause().getMessage() != null) {
             cause = cause.getCause();
         }
-        String text = NetworkErrors.describe(cause).replaceAll("\\p{Cntrl}", "?");
+        String text = ControlCharacters.hide(NetworkErrors.describe(cause));
         return text.substring(0, Math.min(text.length(), MAX_REASON_LENGTH));
     }
 

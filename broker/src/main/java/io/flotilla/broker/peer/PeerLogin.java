@@ -5,6 +5,7 @@ import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.peer.SecretProof.Role;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
+import io.flotilla.wire.text.ControlCharacters;
 import java.security.cert.X509Certificate;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -117,7 +118,8 @@ final class PeerLogin {
         } else if (certificate == null) {
             why = "it presented no certificate, and inter.broker.subjects requires one";
         } else {
-            String subject = certificate.getSubjectX500Principal().getName().replaceAll("\\p{Cntrl}", "?");
+            String subject =
+                    ControlCharacters.hide(certificate.getSubjectX500Principal().getName());
             why = "the certificate " + subject + " is not in inter.broker.subjects";
         }
         finish(security.acceptsWithoutSecret(connection), why);

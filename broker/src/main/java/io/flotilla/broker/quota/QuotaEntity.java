@@ -1,6 +1,7 @@
 package io.flotilla.broker.quota;
 
 import io.flotilla.broker.security.IpAddress;
+import io.flotilla.wire.text.ControlCharacters;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -90,9 +91,8 @@ public record QuotaEntity(
     /** Returns text such as {@code user=alice client-id=<default>}, without control characters. */
     @Override
     public String toString() {
-        return names().entrySet().stream()
+        return ControlCharacters.hide(names().entrySet().stream()
                 .map(name -> name.getKey() + "=" + (name.getValue().equals(DEFAULT) ? "<default>" : name.getValue()))
-                .collect(Collectors.joining(" "))
-                .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+                .collect(Collectors.joining(" ")));
     }
 }

@@ -2,7 +2,6 @@ package io.flotilla.broker.telemetry;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.FairWorkers;
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -12,6 +11,7 @@ import io.flotilla.broker.telemetry.store.Report;
 import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientMetricsResponse;
 import io.flotilla.wire.message.DescribeClientMetricsResponse.Series;
+import io.flotilla.wire.text.Uuids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class DescribeClientMetricsHandler
                         entry.getValue().number()))
                 .toList();
         return new DescribeClientMetricsResponse.Instance(
-                Identifiers.text(report.client().instanceId()),
+                Uuids.text(report.client().instanceId()),
                 TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - report.pushedNanos()),
                 series);
     }

@@ -188,7 +188,7 @@ class ClusterClockTest {
             assertAllRead(nowMs + YEAR_MS);
 
             run(60);
-            assertThat(log.lines()).singleElement().asString().contains("jumped 365 days forward");
+            assertThat(log.lines()).singleElement().asString().contains("jumped 365 d 0 h forward");
         }
     }
 

@@ -8,8 +8,8 @@ import static io.flotilla.broker.telemetry.Otlp.upDown;
 import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.telemetry.TelemetryFixture.Client;
+import io.flotilla.wire.text.Uuids;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -35,7 +35,7 @@ class PushedSeriesTest {
 
         assertThat(broker.scrape("kafka_client_"))
                 .containsExactly("kafka_client_consumer_records_lag{client_id=\"app\",client_instance_id=\""
-                        + Identifiers.text(client.instanceId)
+                        + Uuids.text(client.instanceId)
                         + "\",user=\"alice\",group_id=\"billing\",node_id=\"1\",topic=\"orders\"} 7.0");
     }
 

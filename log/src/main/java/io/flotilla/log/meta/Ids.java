@@ -1,5 +1,6 @@
 package io.flotilla.log.meta;
 
+import io.flotilla.wire.text.Uuids;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.UUID;
@@ -11,9 +12,7 @@ public final class Ids {
     private Ids() {}
 
     public static String format(UUID id) {
-        ByteBuffer bytes =
-                ByteBuffer.allocate(BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+        return Uuids.text(id);
     }
 
     /** @throws IllegalArgumentException if the text is not an id */

@@ -91,7 +91,7 @@ class NetworkHealthTest extends CommandFixture {
     @Test
     void aWrongClockIsNamedUntilItIsCorrected() {
         clockErrorMs = TimeUnit.DAYS.toMillis(365);
-        awaitDegraded(2, "the clock of broker 1 is 365 days ahead of the majority's", "Correct the clock");
+        awaitDegraded(2, "the clock of broker 1 is 365 d 0 h ahead of the majority's", "Correct the clock");
 
         clockErrorMs = 0;
         Await.until("the cluster is healthy", () -> run(2, "cluster health") == 0);

@@ -1,7 +1,8 @@
 package io.flotilla.wire.acl;
 
 import io.flotilla.wire.frame.ErrorCode;
-import java.util.regex.Pattern;
+import io.flotilla.wire.text.ControlCharacters;
+import io.flotilla.wire.text.ShellWords;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record Right(Operation operation, Resource resource, String name) {
-    private static final Pattern SAFE_IN_SHELL = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.:@/+-]*");
-
-    /** Characters that could break a line, reorder it, or end the backticks around a command. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}`]");
 
     /** The operations of ACLs that commands need. */
     public enum Operation {
@@ -96,25 +93,19 @@ public record Right(Operation operation, Resource resource, String name) {
         String who = user == null ? "NAME" : user.startsWith("User:") ? "User:" + user : user;
         return "flotilla acl create %s --operation %s %s"
                 .formatted(
-                        argument("--user", who),
+                        ShellWords.option("--user", who),
                         operation,
-                        resource == Resource.CLUSTER ? resource.option : argument(resource.option, name));
+                        resource == Resource.CLUSTER ? resource.option : ShellWords.option(resource.option, name));
     }
 
     /** In an ACL, {@code *} means all, so a command with it would grant far more than is missing. */
     private static boolean canBeGranted(String name) {
-        return !name.equals("*") && !UNPRINTABLE.matcher(name).find();
+        return !name.equals("*") && printable(name).equals(name);
     }
 
-    /** After {@code =}, a value cannot pass for an option or a file of arguments. */
-    private static String argument(String option, String value) {
-        return SAFE_IN_SHELL.matcher(value).matches()
-                ? option + " " + value
-                : option + "='" + value.replace("'", "'\\''") + "'";
-    }
-
+    /** A backtick would end the command in a message. */
     private static String printable(String text) {
-        return UNPRINTABLE.matcher(text).replaceAll("?");
+        return ControlCharacters.hide(text).replace('`', '?');
     }
 
     /** Such as {@code WRITE on topic orders}. */

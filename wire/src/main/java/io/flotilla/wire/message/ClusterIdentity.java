@@ -1,5 +1,6 @@
 package io.flotilla.wire.message;
 
+import io.flotilla.wire.text.ControlCharacters;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,6 @@ public record ClusterIdentity(@Nullable String id, @Nullable String foundingId) 
     /** The name for messages, on one line. */
     @Override
     public String toString() {
-        return (id + (foundingId == null ? "" : " (founding " + foundingId + ")")).replaceAll("\\p{Cntrl}", "?");
+        return ControlCharacters.hide(id + (foundingId == null ? "" : " (founding " + foundingId + ")"));
     }
 }

@@ -5,12 +5,12 @@ import java.util.Base64;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
-/** Shows the ids of topics and backups. */
+/** Writes the ids of clusters, topics, directories and backups. */
 @NullMarked
 public final class Uuids {
     private Uuids() {}
 
-    /** As Kafka's tools write it. */
+    /** Returns 22 characters of URL-safe Base64, as Kafka writes an id. Stored files and names contain this text. */
     public static String text(UUID id) {
         ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(id.getMostSignificantBits())

@@ -1,7 +1,6 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.controller.MetadataLeader;
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
@@ -9,6 +8,7 @@ import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
+import io.flotilla.wire.text.Uuids;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +36,7 @@ public final class DeleteTopicsHandler extends MetadataLeaderHandler<DeleteTopic
         return response.responses().stream()
                 .filter(topic -> topic.errorCode() != ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
                 .map(topic -> Change.ofTopic(
-                        topic.name() == null ? Identifiers.text(topic.topicId()) : topic.name(), "", topic.errorCode()))
+                        topic.name() == null ? Uuids.text(topic.topicId()) : topic.name(), "", topic.errorCode()))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.flotilla.broker.config.read;
 
+import io.flotilla.wire.text.ControlCharacters;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public final class IgnoredSettings {
     /** Adds a setting with the reason why it has no effect. */
     public void add(String name, String reason) {
         // A name that matched a pattern is user input: it must not break the log line.
-        namesByReason.computeIfAbsent(reason, first -> new TreeSet<>()).add(name.replaceAll("\\p{Cntrl}", "?"));
+        namesByReason.computeIfAbsent(reason, first -> new TreeSet<>()).add(ControlCharacters.hide(name));
     }
 
     /** Returns one line that names every setting and its reason, or nothing if none was added. */

@@ -11,6 +11,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.text.ControlCharacters;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
@@ -130,7 +131,7 @@ final class Holders {
         if (!reader.has(Operation.DESCRIBE, key.type(), usage.member())) {
             return "other users' " + kind;
         }
-        String pattern = key.pattern().replaceAll("\\p{C}", "?");
+        String pattern = ControlCharacters.hide(key.pattern());
         return kind + " "
                 + (pattern.length() > MAX_SHOWN_LENGTH ? pattern.substring(0, MAX_SHOWN_LENGTH) + "*" : pattern);
     }

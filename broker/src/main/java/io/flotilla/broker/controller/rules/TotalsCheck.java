@@ -2,16 +2,14 @@ package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.wire.message.RefusalPhrases;
+import io.flotilla.wire.text.Amounts;
 import java.math.BigInteger;
-import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Judges a change against a rule's totals. Only growth can break one, so topics that are over a total can still shrink. */
 @NullMarked
 final class TotalsCheck {
-    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
     private TotalsCheck() {}
 
@@ -37,7 +35,7 @@ final class TotalsCheck {
             return Stream.empty();
         }
         String use = "%s %s, the settings of the rule's topics allow %s"
-                .formatted(RefusalPhrases.TOTAL_SIZE, format(max), format(used.cappedBytes()));
+                .formatted(RefusalPhrases.TOTAL_SIZE, Amounts.bytes(max), Amounts.bytes(used.cappedBytes()));
         if (added.unlimitedReplicas() > 0) {
             return Stream.of(use + ", and this topic would grow without a limit."
                     + " Set retention.bytes with cleanup.policy=delete; in Kafka Streams, set topic.retention.bytes");
@@ -45,14 +43,8 @@ final class TotalsCheck {
         if (added.bytes().signum() <= 0 || used.plus(added).bytes().compareTo(BigInteger.valueOf(max)) <= 0) {
             return Stream.empty();
         }
-        return Stream.of(use + ", and this adds " + format(added.cappedBytes())
+        return Stream.of(use + ", and this adds " + Amounts.bytes(added.cappedBytes())
                 + " (each replica of each partition counts retention.bytes, plus the bytes of a hold)."
                 + " Lower these, delete a topic, or ask an administrator to raise the total");
-    }
-
-    private static String format(long bytes) {
-        int unit = bytes < 1024 ? 0 : (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
-        return String.format(
-                Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
     }
 }

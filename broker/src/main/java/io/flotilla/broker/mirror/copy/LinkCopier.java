@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.config.listeners.ClientProperties;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.memory.MemoryPool;
@@ -32,8 +33,10 @@ final class LinkCopier {
     private final Map<MirrorPartition, SourceFetcher> routes = new HashMap<>();
     private final Map<SourceConnection, SourceFetcher> fetchers = new LinkedHashMap<>();
 
-    /** Doubles with each early refresh, until a periodic one comes due. */
-    private long retryMs = MIN_REFRESH_MS;
+    private final Backoff backoff = new Backoff(MIN_REFRESH_MS, MAX_RETRY_MS);
+
+    /** Each delays the next one longer, until a periodic refresh comes due. */
+    private int earlyRefreshes;
 
     private boolean refreshing;
     private boolean urgent;
@@ -66,7 +69,7 @@ final class LinkCopier {
 
     void add(MirrorPartition partition) {
         if (partitions.add(partition)) {
-            retryMs = MIN_REFRESH_MS;
+            earlyRefreshes = 0;
             refreshSoon();
         }
     }
@@ -93,12 +96,13 @@ final class LinkCopier {
         if (timer != null) {
             timer.cancel();
         }
-        timer = refreshing || partitions.isEmpty() ? null : loop.schedule(this::refresh, urgent ? retryMs : refreshMs);
+        long delayMs = urgent ? backoff.delayMs(earlyRefreshes) : refreshMs;
+        timer = refreshing || partitions.isEmpty() ? null : loop.schedule(this::refresh, delayMs);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The action handles both outcomes.
     private void refresh() {
-        retryMs = urgent ? Math.min(2 * retryMs, MAX_RETRY_MS) : MIN_REFRESH_MS;
+        earlyRefreshes = urgent ? earlyRefreshes + 1 : 0;
         urgent = false;
         List<MirrorPartition> asked =
                 partitions.stream().filter(MirrorPartition::isCopying).toList();

@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.rules;
 
 import io.flotilla.wire.names.StateTopics;
+import io.flotilla.wire.text.ShellWords;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -84,8 +85,7 @@ public final class GroupTopics {
         /** Returns the option that adds the topics to a pattern, quoted for a shell. It selects all topics if there are too many to list. */
         public String option(String pattern) {
             String added = String.join("|", topics()).replace(".", "[.]");
-            return "--topics '"
-                    + (added.length() > MAX_ADDED_CHARS ? ".*" : pattern.replace("'", "'\"'\"'") + "|" + added) + "'";
+            return "--topics " + ShellWords.quoted(added.length() > MAX_ADDED_CHARS ? ".*" : pattern + "|" + added);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.net.tls;
 
+import io.flotilla.wire.text.ControlCharacters;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -56,7 +57,7 @@ public record LinkTrial(String host, List<X500Principal> subjects) {
 
     /** The message may quote a certificate, which must not break a log line. */
     private static String reason(SSLException failure) {
-        String text = String.valueOf(failure.getMessage()).replaceAll("\\p{Cntrl}", "?");
+        String text = ControlCharacters.hide(String.valueOf(failure.getMessage()));
         return text.contains("unable to find valid certification path")
                 ? "the trust store lacks the authority of this broker's certificate"
                 : text.substring(0, Math.min(text.length(), MAX_REASON_LENGTH));

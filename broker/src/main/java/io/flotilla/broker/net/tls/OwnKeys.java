@@ -1,5 +1,6 @@
 package io.flotilla.broker.net.tls;
 
+import io.flotilla.wire.text.ControlCharacters;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -114,7 +115,7 @@ public final class OwnKeys {
             try {
                 entries.add(entry(store, alias, password));
             } catch (IOException e) {
-                skipped.add(source + ", entry " + alias.replaceAll("\\p{Cntrl}", "?") + ", " + e.getMessage());
+                skipped.add(source + ", entry " + ControlCharacters.hide(alias) + ", " + e.getMessage());
                 store.deleteEntry(alias);
             }
         }

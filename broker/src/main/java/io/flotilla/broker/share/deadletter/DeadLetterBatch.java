@@ -1,6 +1,5 @@
 package io.flotilla.broker.share.deadletter;
 
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.InvalidBatchException;
@@ -10,6 +9,7 @@ import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.RecordCopy;
 import io.flotilla.wire.record.RecordHeader;
 import io.flotilla.wire.record.RecordReader;
+import io.flotilla.wire.text.Uuids;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -170,7 +170,7 @@ final class DeadLetterBatch implements AutoCloseable {
 
     private List<RecordHeader> headers(@Nullable Original original) {
         List<RecordHeader> headers = new ArrayList<>(kafkaHeaders(letters.get(count())));
-        headers.add(RecordHeader.of(DeadLetterHeaders.TOPIC_ID, Identifiers.text(origin.topicId())));
+        headers.add(RecordHeader.of(DeadLetterHeaders.TOPIC_ID, Uuids.text(origin.topicId())));
         if (original != null) {
             headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, original.checksum()));
         }

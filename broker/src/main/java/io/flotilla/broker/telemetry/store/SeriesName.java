@@ -1,8 +1,8 @@
 package io.flotilla.broker.telemetry.store;
 
-import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.telemetry.otlp.Point;
 import io.flotilla.broker.telemetry.subscription.ClientIdentity;
+import io.flotilla.wire.text.Uuids;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
@@ -55,7 +55,7 @@ public record SeriesName(String family, String labels) implements Comparable<Ser
 
     /** The labels that tell instances apart. With the user among them, nobody can write to the series of another user. */
     static String keyOf(ClientIdentity client) {
-        return label("client_instance_id", Identifiers.text(client.instanceId())) + ","
+        return label("client_instance_id", Uuids.text(client.instanceId())) + ","
                 + label("user", client.names().user());
     }
 

@@ -1,6 +1,6 @@
 package io.flotilla.broker.telemetry.subscription;
 
-import io.flotilla.broker.model.Identifiers;
+import io.flotilla.wire.text.Uuids;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -32,7 +32,7 @@ enum Selector {
 
     String of(ClientIdentity client) {
         return switch (this) {
-            case CLIENT_INSTANCE_ID -> Identifiers.text(client.instanceId());
+            case CLIENT_INSTANCE_ID -> Uuids.text(client.instanceId());
             case CLIENT_ID -> client.names().clientId();
             case CLIENT_SOFTWARE_NAME -> orUnknown(client.names().software());
             case CLIENT_SOFTWARE_VERSION -> orUnknown(client.names().version());

@@ -12,6 +12,7 @@ import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryException.Code;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.Subject;
+import io.flotilla.schemas.text.JsonText;
 import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,8 +176,7 @@ record Call(
     JsonNode body() {
         JsonNode body;
         try {
-            body = Json.parse(
-                    request.body().startsWith("\uFEFF") ? request.body().substring(1) : request.body());
+            body = Json.parse(JsonText.withoutByteOrderMark(request.body()));
         } catch (IllegalArgumentException e) {
             throw Code.BAD_REQUEST.because("The body is not valid JSON: " + e.getMessage());
         }

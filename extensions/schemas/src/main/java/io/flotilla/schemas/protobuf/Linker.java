@@ -10,6 +10,7 @@ import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
 import io.flotilla.schemas.model.SchemaSource.Reference;
 import io.flotilla.schemas.model.SchemaType;
+import io.flotilla.schemas.text.JsonText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -75,7 +76,7 @@ final class Linker {
         if (text.length() > limits.maxTextChars()) {
             throw new Mistake("the schema has " + text.length() + " characters; the limit is " + limits.maxTextChars());
         }
-        String content = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        String content = JsonText.withoutByteOrderMark(text);
         if (content.isBlank()) {
             throw new Mistake("the schema is empty");
         }

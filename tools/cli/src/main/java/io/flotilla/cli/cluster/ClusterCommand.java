@@ -3,7 +3,6 @@ package io.flotilla.cli.cluster;
 import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.cli.options.ConnectionOptions;
-import io.flotilla.cli.options.Hints;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.admin.ClusterInspector;
@@ -11,6 +10,7 @@ import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.text.Amounts;
+import io.flotilla.wire.text.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -192,7 +192,7 @@ public final class ClusterCommand implements Runnable {
 
     /** The option as the user gave it, with a leading blank; empty if not given. */
     String dirOption() {
-        return dir == null ? "" : " --dir " + Hints.quoted(dir.toString());
+        return dir == null ? "" : " --dir " + ShellWords.word(dir.toString());
     }
 
     static String count(LocalCluster cluster) {

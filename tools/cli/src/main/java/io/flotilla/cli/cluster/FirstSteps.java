@@ -3,7 +3,7 @@ package io.flotilla.cli.cluster;
 import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.cli.local.LocalRacks;
-import io.flotilla.cli.options.Hints;
+import io.flotilla.wire.text.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -26,8 +26,8 @@ final class FirstSteps {
         if (isPreselected) {
             option = dirOption(cluster);
         } else if (cluster.isSecure()) {
-            lines.add("export FLOTILLA_COMMAND_CONFIG='"
-                    + cluster.adminFile().toString().replace("'", "'\\''") + "'");
+            lines.add("export FLOTILLA_COMMAND_CONFIG="
+                    + ShellWords.quoted(cluster.adminFile().toString()));
         } else if (first.address().port() != ClusterStartCommand.DEFAULT_PORT) {
             option = " --bootstrap " + first.address();
         }
@@ -50,6 +50,6 @@ final class FirstSteps {
 
     /** The option that names a local cluster from any directory, with a leading blank. */
     static String dirOption(LocalCluster cluster) {
-        return " --dir " + Hints.quoted(cluster.dir().toString());
+        return " --dir " + ShellWords.word(cluster.dir().toString());
     }
 }

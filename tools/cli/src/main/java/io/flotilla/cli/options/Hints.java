@@ -1,5 +1,6 @@
 package io.flotilla.cli.options;
 
+import io.flotilla.wire.text.ShellWords;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +34,6 @@ public final class Hints {
             LEAD + "flotilla((?: [a-z][a-z-]*+){1,3}+)(?![^`;\\n]* (?:" + String.join("|", OPTIONS) + ") )",
             Pattern.MULTILINE);
 
-    private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+=:,./-]+");
-
     private final CommandSpec command;
     private final Supplier<CommandLine> wholeTree;
     private final Map<String, String> given = new TreeMap<>();
@@ -57,11 +56,6 @@ public final class Hints {
                 }
             }
         }
-    }
-
-    /** Returns a word as a POSIX shell needs it. */
-    public static String quoted(String word) {
-        return PLAIN_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     /** Whether a profile or a variable decides where a command without options goes. */
@@ -123,7 +117,7 @@ public final class Hints {
             // An administrator runs a suggested grant, and the refused user's file would not do.
             boolean isWrongUser = option.equals("--command-config") && name.equals("flotilla acl create");
             if (spec.findOption(option) != null && !isWrongUser) {
-                completed.append(' ').append(option).append(' ').append(quoted(value));
+                completed.append(' ').append(option).append(' ').append(ShellWords.word(value));
             }
         });
         return completed + match.group().substring(name.length());

@@ -4,13 +4,11 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Rows of text under headings, each column as wide as its widest cell. */
 public final class Table {
     private static final String GAP = "  ";
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -18,15 +16,9 @@ public final class Table {
         row(headings);
     }
 
-    /** Adds a row with as many cells as there are headings. */
+    /** Adds a row with as many cells as there are headings. Clients choose some cells, so it escapes them. */
     public void row(Object... cells) {
-        rows.add(Stream.of(cells).map(Objects::toString).map(Table::printable).toList());
-    }
-
-    /** Clients choose group and client ids, which must not steer the terminal or fake a row. */
-    private static String printable(String cell) {
-        return CONTROL.matcher(cell)
-                .replaceAll(match -> "\\\\x%02x".formatted((int) match.group().charAt(0)));
+        rows.add(Stream.of(cells).map(Objects::toString).map(Escapes::line).toList());
     }
 
     public void print(PrintWriter out) {

@@ -11,6 +11,7 @@ import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.StrayLogs;
 import io.flotilla.wire.message.ReplicaCodes;
 import io.flotilla.wire.text.Amounts;
+import io.flotilla.wire.text.ShellWords;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -111,12 +112,8 @@ final class DiskChecks {
                 "The broker has set them aside, and never reads them. They may be the only copy of records or whole topics"
                         + " that a recovery or a restore gave up. `flotilla log dump -r` prints one."
                         + " Only if you need none of their records, run `rm -r %s/*-stray` on its machine; the broker can keep running."
-                                .formatted(shellWord(strays.path()));
+                                .formatted(ShellWords.word(strays.path()));
         return new Finding(Kind.STRAY_LOGS, message, List.of(), advice);
-    }
-
-    private static String shellWord(String path) {
-        return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
     private static String name(Broker broker, Disk disk) {

@@ -34,13 +34,12 @@ import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyValue;
 import io.flotilla.wire.message.TransactionLogKey;
 import io.flotilla.wire.message.TransactionLogValue;
+import io.flotilla.wire.text.Uuids;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.RecordComponent;
-import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -204,10 +203,7 @@ final class InternalRecords {
         } else if (value instanceof ByteBuf bytes) {
             out.writeBinary(ByteBufUtil.getBytes(bytes));
         } else if (value instanceof UUID id) {
-            // Kafka's tools write topic ids this way.
-            ByteBuffer bytes =
-                    ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-            out.writeString(Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array()));
+            out.writeString(Uuids.text(id));
         } else {
             out.writeObject(value);
         }

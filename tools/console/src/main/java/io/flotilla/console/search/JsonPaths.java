@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.flotilla.schemas.text.JsonText;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.regex.Matcher;
@@ -14,7 +15,6 @@ import java.util.regex.Pattern;
 /** Follows a {@link Condition#path} through JSON. A path through an array tries every element, unless it names one as {@code items[0]}. */
 final class JsonPaths {
     private static final Pattern INDEX = Pattern.compile("\\[(\\d{1,9})]");
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** Python writes NaN into JSON, and single quotes where it prints a dictionary. */
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -31,8 +31,7 @@ final class JsonPaths {
     }
 
     static String text(ByteBuf bytes) {
-        String text = bytes.toString(UTF_8);
-        return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+        return JsonText.withoutByteOrderMark(bytes.toString(UTF_8));
     }
 
     static JsonParser parser(String json) throws IOException {

@@ -7,6 +7,7 @@ import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.console.oidc.Grant;
 import io.flotilla.console.oidc.Issuer;
 import io.flotilla.console.oidc.OidcSettings;
+import io.flotilla.wire.text.ControlCharacters;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -107,7 +108,7 @@ final class SingleSignOn {
     }
 
     private static Refusal failed(Visit visit, int status, String why) {
-        LOG.info("Single sign-on from {} failed. {}", visit.address(), why.replaceAll("\\p{Cntrl}", "?"));
+        LOG.info("Single sign-on from {} failed. {}", visit.address(), ControlCharacters.hide(why));
         return new Refusal(status, why);
     }
 }

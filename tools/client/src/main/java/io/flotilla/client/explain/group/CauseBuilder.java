@@ -5,6 +5,8 @@ import io.flotilla.client.explain.group.GroupExplanation.Cause;
 import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.explain.group.GroupExplanation.Step;
 import io.flotilla.wire.text.Amounts;
+import io.flotilla.wire.text.ControlCharacters;
+import io.flotilla.wire.text.ShellWords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,14 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the sentences, commands and details of one cause. */
 final class CauseBuilder {
-    private static final Pattern PLAIN = Pattern.compile("[\\w.:/][\\w.:/@-]*");
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
-
     private final Kind kind;
     private final List<String> sentences = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
@@ -59,13 +57,13 @@ final class CauseBuilder {
 
     /** Returns {@code flotilla COMMAND NAME OPTIONS}, unless the name cannot be shown as it is. */
     static Optional<String> command(String command, String name, String... options) {
-        if (UNPRINTABLE.matcher(name).find()) {
+        if (!ControlCharacters.hide(name).equals(name)) {
             return Optional.empty();
         }
         List<String> words = new ArrayList<>(List.of("flotilla", command));
         // The command line reads a leading dash as an option, and a single @ as a file of arguments.
         boolean dashed = name.startsWith("-");
-        String word = quoted(name.startsWith("@") ? "@" + name : name);
+        String word = ShellWords.word(name.startsWith("@") ? "@" + name : name);
         if (!dashed) {
             words.add(word);
         }
@@ -86,9 +84,5 @@ final class CauseBuilder {
 
     Cause build() {
         return new Cause(kind, String.join(" ", sentences), List.copyOf(steps), details);
-    }
-
-    private static String quoted(String word) {
-        return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -333,8 +333,8 @@ class GroupExplainerTest {
     @Test
     void aGroupIdStaysOneArgument() {
         assertThat(resume("it's $(a) b")).containsExactly("flotilla group resume 'it'\\''s $(a) b'");
-        assertThat(resume("--help")).containsExactly("flotilla group resume -- '--help'");
-        assertThat(resume("@file")).containsExactly("flotilla group resume '@@file'");
+        assertThat(resume("--help")).containsExactly("flotilla group resume -- --help");
+        assertThat(resume("@file")).containsExactly("flotilla group resume @@file");
         assertThat(resume("two\nlines")).isEmpty();
     }
 
