@@ -30,13 +30,15 @@ import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.log.verdict.VoteVerdict;
 import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
-import io.flotilla.raft.core.LostTail;
 import io.flotilla.raft.core.RaftOptions;
 import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.core.TermStart;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.trust.LostTail;
+import io.flotilla.raft.trust.Trust;
+import io.flotilla.raft.trust.Trust.Event;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -328,14 +330,9 @@ public final class ReplicaOpener {
                 && !id.equals(PartitionId.METADATA)) {
             reportOldLog(logId, directory);
         }
-        DurableState found = durableState(log, promised, terms.alone());
+        DurableState found = durableState(log, promised, terms);
         Replica replica = new Replica(
                 id, logId.directoryName(), shard, log, directory, config, assignments, peers, rules.serving());
-        boolean isAbsentFromSnapshot = terms.rolledBack() && log.lastIndex() == 0 && promised.term() == 0;
-        if ((found.forgetful() || found.hardState().isForgetful())
-                && (log.flags().isRolledBack() || isAbsentFromSnapshot)) {
-            replica.markRolledBack();
-        }
         replica.start(
                 new RaftOptions(
                         nodeId,
@@ -394,7 +391,7 @@ public final class ReplicaOpener {
         return decision;
     }
 
-    private DurableState durableState(PartitionLog log, HardState found, boolean alone) {
+    private DurableState durableState(PartitionLog log, HardState found, JoiningTerms terms) {
         HardState state = found;
         if (found.term() < log.lastTerm()) {
             // Entries of a term can outlive the journal's word for it; who was voted for in it is then unknown, but its
@@ -406,7 +403,7 @@ public final class ReplicaOpener {
                 .map(at -> new ConfigurationAt(at.index(), ConfigurationCodec.read(Unpooled.wrappedBuffer(at.bytes()))))
                 .toList();
         Configuration members = configurations.get(configurations.size() - 1).configuration();
-        Decision decision = decide(log, alone, members);
+        Decision decision = decide(log, terms.alone(), members);
         if (decision == Decision.ONLY_REPLICA
                 && state.votedFor() != FORGOTTEN
                 && !log.id().equals(LogDirectories.METADATA)) {
@@ -415,7 +412,16 @@ public final class ReplicaOpener {
                     RecoveryTerms.next(state.term(), environment.clock().millis()), HardState.NOBODY);
         }
         long base = log.firstIndex() - 1;
-        VoteFloor floor = log.flags().voteFloor();
+        Trust trust = Trust.INTACT;
+        if (log.flags().isIncomplete()) {
+            VoteFloor floor = log.flags().voteFloor();
+            trust = new Trust(trust.state(), new LostTail(floor.term(), floor.index()));
+        }
+        if (!decision.votes() || state.votedFor() == FORGOTTEN) {
+            boolean isAbsentFromSnapshot = terms.rolledBack() && log.lastIndex() == 0 && found.term() == 0;
+            trust = trust.after(
+                    log.flags().isRolledBack() || isAbsentFromSnapshot ? Event.ROLLBACK_FOUND : Event.STATE_LOST);
+        }
         return new DurableState(
                 new io.flotilla.raft.core.HardState(state.term(), state.votedFor()),
                 base,
@@ -427,8 +433,6 @@ public final class ReplicaOpener {
                 log.lastIndex(),
                 log.committedIndex(),
                 configurations,
-                !decision.votes(),
-                log.flags().isIncomplete(),
-                new LostTail(floor.term(), floor.index()));
+                trust);
     }
 }

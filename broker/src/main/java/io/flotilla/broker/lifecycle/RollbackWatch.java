@@ -9,6 +9,7 @@ import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.raft.trust.Trust.Event;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -95,10 +96,10 @@ public final class RollbackWatch {
             return;
         }
         metadataMarked = journal.save(LogDirectories.METADATA.group(), new HardState(term, FORGOTTEN), loop);
-        replica.group().forget();
         if (decision == Decision.ROLLED_BACK) {
-            replica.markRolledBack();
+            replica.forget(Event.ROLLBACK_FOUND);
         } else {
+            replica.forget(Event.STATE_LOST);
             stopReason =
                     "It is the only voter of the cluster metadata, and other brokers have a newer copy. Run `flotilla partition"
                             + " recover __cluster_metadata-0` with --bootstrap and another broker's address. Then add that broker"

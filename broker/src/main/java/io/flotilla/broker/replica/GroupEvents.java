@@ -7,8 +7,8 @@ import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.GroupListener;
-import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Verdict;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ final class GroupEvents implements GroupListener {
     private final ReplicaWaiters waiters;
     private final ReplicaRepair repair;
     private final Reconciler reconciler;
-    private final Rereplication rereplication;
+
     private final InSyncReport inSyncReport;
     private final List<ReplicaListener> listeners = new ArrayList<>();
     private Role role = Role.FOLLOWER;
@@ -46,8 +46,7 @@ final class GroupEvents implements GroupListener {
             ServingRules rules,
             Backlog backlog,
             ReplicaRepair repair,
-            Reconciler reconciler,
-            Rereplication rereplication) {
+            Reconciler reconciler) {
         this.replica = replica;
         this.shard = shard;
         this.log = replica.log();
@@ -57,7 +56,7 @@ final class GroupEvents implements GroupListener {
         this.waiters = replica.waiters();
         this.repair = repair;
         this.reconciler = reconciler;
-        this.rereplication = rereplication;
+
         this.inSyncReport = new InSyncReport(replica, shard);
     }
 
@@ -103,16 +102,14 @@ final class GroupEvents implements GroupListener {
             waiters.failReads(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
         shard.announcer().known(replica.id, leader, newTerm);
-        rereplication.startIfOutdated();
     }
 
     @Override
     public void committed(long commitIndex) {
         long firstIndex = log.firstIndex();
         log.committed(commitIndex);
-        if (replica.rolledBack && !replica.group().core().isForgetful()) {
-            replica.rolledBack = false;
-        }
+        replica.publishTrust();
+
         replica.publishPositions();
         if (role == Role.LEADER) {
             backlog.progressed();
@@ -160,33 +157,8 @@ final class GroupEvents implements GroupListener {
     }
 
     @Override
-    public void stale() {
-        rereplication.startAsStale();
-    }
-
-    @Override
-    public boolean keepsLogWhenAddedBack() {
-        return rereplication.checkRejoin();
-    }
-
-    @Override
-    public boolean keepsLogWhenSuperseded(boolean committed) {
-        return rereplication.checkSuperseded(committed);
-    }
-
-    @Override
-    public boolean refusesLeader(int term) {
-        return rereplication.checkDiverged(term);
-    }
-
-    @Override
-    public boolean ignoresTerm(int term) {
-        return rereplication.refuses(term);
-    }
-
-    @Override
-    public boolean takesEntries(AppendRequest request) {
-        return rereplication.checkEntries(request);
+    public void cannotFollow(Verdict verdict) {
+        Rereplication.carryOut(verdict, replica);
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.flotilla.raft.host.GroupId;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.raft.pacing.IntakeBudget;
+import io.flotilla.raft.trust.Trust;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -61,7 +62,7 @@ public final class Replica extends ReplicaView {
     private final ForcedSyncs forcedSyncs;
     private final ReplicaRepair repair;
     private final Reconciler reconciler;
-    private final Rereplication rereplication;
+
     final GroupEvents events;
     private ReplicaStorage storage;
     TableHold tableHold;
@@ -106,8 +107,8 @@ public final class Replica extends ReplicaView {
         this.forcedSyncs = new ForcedSyncs(log, shard.loop());
         this.repair = new ReplicaRepair(this, log, peers, shard.logThrottle());
         this.reconciler = new Reconciler(id, name, shard.loop(), assignments, shard.logBursts());
-        this.rereplication = new Rereplication(this, log);
-        this.events = new GroupEvents(this, shard, rules, backlog, repair, reconciler, rereplication);
+
+        this.events = new GroupEvents(this, shard, rules, backlog, repair, reconciler);
         this.tableHold = new TableHold(name, log, shard.clock(), config.iceberg());
         configure(config);
     }
@@ -128,9 +129,18 @@ public final class Replica extends ReplicaView {
             IntakeBudget budget,
             List<ReplicaListener> startListeners) {
         storage = new ReplicaStorage(
-                options.nodeId(), log, directory, budget, shard, this::stop, this::replaced, this::damaged);
+                options.nodeId(),
+                log,
+                directory,
+                budget,
+                shard,
+                this::config,
+                this::stop,
+                this::replaced,
+                this::damaged);
         RaftCore core = new RaftCore(options, found, random, safety);
         group = shard.host().open(new GroupId(id.topicId(), id.partition()), core, storage, events, groupOptions);
+        publishTrust();
         shard.add(this);
         reconciler.start(group);
         term = group.core().term();
@@ -358,24 +368,29 @@ public final class Replica extends ReplicaView {
         beginAnew.start(why, true);
     }
 
-    /** Like {@link #beginAnew}, for a log that its leader's continues. One from a snapshot is deleted, because the snapshot is its copy. */
-    void copyFromLeader(String why) {
-        beginAnew.start(why, !rolledBack);
+    /** See {@link Recreation#start}. */
+    void recreate(String why, boolean keepsFiles) {
+        beginAnew.start(why, keepsFiles);
     }
 
-    /** See {@link #isRolledBack}. The replica must abstain. */
-    public void markRolledBack() {
-        rolledBack = true;
+    /** Gives up this replica's vote until a leader readmits it; see {@link RaftCore#forget}. */
+    public void forget(Trust.Event cause) {
+        group().forget(cause);
+        publishTrust();
+    }
+
+    void publishTrust() {
+        rolledBack = group.core().trust().isFromSnapshot();
     }
 
     @Override
     public boolean isDiverged() {
-        return onLoop(rereplication).refuses(group().core().term());
+        return group().core().checks().refuses(group().core().term());
     }
 
     /** An operator has chosen another copy, so this one is set aside if it {@linkplain #isDiverged diverges}. */
     public void yieldToLeaders() {
-        onLoop(rereplication).yieldToLeaders();
+        group().core().checks().yieldToLeaders();
     }
 
     /** Refuses producers until a majority of the partition's replicas votes again, so that no record is acknowledged on one disk. */
@@ -402,7 +417,7 @@ public final class Replica extends ReplicaView {
 
     /** A snapshot has taken the log's place. */
     private void replaced() {
-        rereplication.snapshotInstalled();
+        group.core().checks().logReplaced();
         publishPositions();
     }
 

@@ -1,7 +1,9 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.mirror.MirrorCodec;
@@ -30,6 +32,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A Raft group's storage on a partition's log and the directory's journal: translates between entries and record batches.
@@ -49,6 +52,7 @@ public final class ReplicaStorage implements GroupStorage {
     private final EventLoop loop;
     private final Clock clock;
     private final ByteBufAllocator allocator;
+    private final Supplier<TopicConfig> config;
     private final Consumer<Throwable> failed;
     private final Runnable installed;
     private final Consumer<Damage> onDamage;
@@ -70,6 +74,7 @@ public final class ReplicaStorage implements GroupStorage {
             LogDirectory directory,
             IntakeBudget intakeBudget,
             Shard shard,
+            Supplier<TopicConfig> config,
             Consumer<Throwable> failed,
             Runnable installed,
             Consumer<Damage> onDamage) {
@@ -80,6 +85,7 @@ public final class ReplicaStorage implements GroupStorage {
         this.loop = shard.loop();
         this.clock = shard.clock();
         this.allocator = shard.allocator();
+        this.config = config;
         this.failed = failed;
         this.installed = installed;
         this.onDamage = onDamage;
@@ -145,6 +151,27 @@ public final class ReplicaStorage implements GroupStorage {
     @Override
     public long cleanedIndex() {
         return log.purges().cleanedIndex();
+    }
+
+    /** The metadata counts as compacted, but has no tombstones. */
+    @Override
+    public boolean hasTombstones() {
+        return config.get().compact() && !isMetadata();
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return log.flags().isOutdated();
+    }
+
+    @Override
+    public boolean hasManifest() {
+        return log.manifest().isUsed() || config.get().tiering().uploads();
+    }
+
+    @Override
+    public boolean isMetadata() {
+        return log.id().topicId().equals(PartitionId.METADATA.topicId());
     }
 
     @Override

@@ -291,7 +291,7 @@ public abstract class ReplicaView implements LedPartition {
         return config;
     }
 
-    /** Whether the replica lost its vote because its directory was rolled back, and has seen no commit with a vote since. Any thread. */
+    /** {@link io.flotilla.raft.trust.Trust#isFromSnapshot}, for any thread. */
     public final boolean isRolledBack() {
         return rolledBack;
     }

@@ -85,6 +85,7 @@ class ReplicaStorageTest {
                 replica.directory(),
                 new IntakeBudget(() -> 1, bytes -> {}, nanos -> {}),
                 cluster.broker(broker).shards().shardOf(replica.id()),
+                replica::config,
                 failed,
                 () -> {},
                 damage -> {});

@@ -2,9 +2,11 @@ package io.flotilla.raft.core;
 
 import io.flotilla.raft.message.LogEndRequest;
 import io.flotilla.raft.message.LogEndResponse;
+import io.flotilla.raft.trust.Trust;
+import io.flotilla.raft.trust.Trust.Event;
 
 /**
- * Makes a replica complete again that may lack entries it had acknowledged ({@link DurableState#incomplete}). It takes part as any other,
+ * Makes a replica complete again that may lack entries it had acknowledged ({@link Trust#isIncomplete}). It takes part as any other,
  * but its vote alone says nothing about what is committed: see {@link Poll#record}.
  *
  * <p>The leader's log has everything that such an acknowledgement can have helped to commit: what was committed before its term
@@ -32,7 +34,7 @@ final class Completion {
 
     /** True if something may be missing and there is a leader who has it. */
     boolean isPending() {
-        return replica.isIncomplete() && !replica.isLeader() && replica.hasLiveLeader();
+        return replica.trust().isIncomplete() && !replica.isLeader() && replica.hasLiveLeader();
     }
 
     void tick() {
@@ -41,7 +43,7 @@ final class Completion {
         }
         if (endTerm == replica.term()) {
             if (replica.rules.lacksNothing(following.heldIndex(), end)) {
-                replica.complete();
+                replica.on(Event.CAUGHT_UP);
             }
         } else if (ticksSinceAsked-- <= 0) {
             ticksSinceAsked = replica.options.electionTimeoutTicks() / 2;

@@ -4,6 +4,7 @@ import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.quorum.VoteResult;
+import io.flotilla.raft.trust.Trust.Event;
 import java.util.random.RandomGenerator;
 
 /** The election timer, the votes this replica collects, and the votes it gives. Who becomes what is the core's affair. */
@@ -216,7 +217,7 @@ final class Election {
     /** A candidate that has all of this replica's log may know of a later incarnation of it. Others may know but an earlier one. */
     private void learnIncarnation(VoteRequest request) {
         if (isUpToDate(request) && replica.isOutlivedBy(request.incarnation())) {
-            replica.forget();
+            replica.on(Event.OUTLIVED);
         }
     }
 

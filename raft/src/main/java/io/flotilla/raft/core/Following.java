@@ -9,6 +9,7 @@ import io.flotilla.raft.message.Readmission;
 import io.flotilla.raft.message.SnapshotRequest;
 import io.flotilla.raft.message.SnapshotResponse;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.trust.Trust.Event;
 import java.util.List;
 
 /** The follower's side of replication: taking entries and snapshots from the leader of the term, and acknowledging them. */
@@ -83,96 +84,6 @@ final class Following {
         return 0;
     }
 
-    /** See {@link RaftCore#conflictWith}. */
-    LogConflict conflictWith(RaftMessage message) {
-        if (message.term() < replica.term() || log.lastIndex() == 0) {
-            return null;
-        }
-        boolean missedRecovery =
-                replica.isForgetful() && RecoveryTerms.isRecoveryBetween(log.lastTerm(), message.term());
-        if (missedRecovery
-                && message instanceof SnapshotRequest snapshot
-                && (contradicts(snapshot.lastIndex(), snapshot.lastTerm()) || mayHideConflict(snapshot))) {
-            // A snapshot does not show where the histories split, so that may be among the committed entries.
-            long index = Math.min(snapshot.lastIndex(), log.commitIndex() > 0 ? log.commitIndex() : log.lastIndex());
-            return conflictAt(index, snapshot.lastTerm());
-        }
-        if (message instanceof AppendRequest request) {
-            // Raft truncates what is uncommitted. But two voters' logs conflict only after a restore, and the commit
-            // mark may be old.
-            boolean isPair = replica.configuration().voters().size() == 2;
-            LogConflict conflict =
-                    conflictUpTo(missedRecovery || isPair ? log.lastIndex() : log.commitIndex(), request);
-            // One of two voters has helped to elect the leader, so it stops.
-            return conflict != null && conflict.committed() && isPair && !missedRecovery ? null : conflict;
-        }
-        return null;
-    }
-
-    private LogConflict conflictUpTo(long limit, AppendRequest request) {
-        if (request.prevIndex() <= limit && contradicts(request.prevIndex(), request.prevTerm())) {
-            return conflictAt(request.prevIndex(), request.prevTerm());
-        }
-        List<EntryRef> entries = request.entries();
-        for (int i = 0; i < entries.size() && entries.get(i).firstIndex() <= limit; i++) {
-            EntryRef entry = entries.get(i);
-            if (contradicts(entry.firstIndex(), entry.term())) {
-                return conflictAt(entry.firstIndex(), entry.term());
-            }
-        }
-        return null;
-    }
-
-    private LogConflict conflictAt(long index, int leaderTerm) {
-        boolean committed = index <= log.commitIndex();
-        return new LogConflict(
-                index, committed, committed || RecoveryTerms.isRecoveryBetween(log.lastTerm(), leaderTerm));
-    }
-
-    /** A snapshot beyond this log's end includes its committed entries only if it ends in the same history, in no earlier term. */
-    private boolean mayHideConflict(SnapshotRequest snapshot) {
-        return snapshot.lastIndex() > log.lastIndex()
-                && (snapshot.lastTerm() < log.lastTerm()
-                        || RecoveryTerms.isRecoveryBetween(log.lastTerm(), snapshot.lastTerm()));
-    }
-
-    /** Whether this log has, or had before its start moved, an entry of another term at an index. */
-    private boolean contradicts(long index, int term) {
-        long base = log.firstIndex() - 1;
-        return index < base ? term > log.termAt(base) : index <= log.lastIndex() && log.termAt(index) != term;
-    }
-
-    /** See {@link RaftCore#isAddedBackBy}. */
-    boolean isAddedBackBy(AppendRequest request) {
-        if (replica.isForgetful()
-                || isInstalling()
-                || request.term() < replica.term()
-                || !matches(request.prevIndex(), request.prevTerm())) {
-            return false;
-        }
-        List<EntryRef> entries = request.entries();
-        long agreedIndex = Math.max(request.prevIndex(), log.commitIndex());
-        int next = 0;
-        while (next < entries.size() && matchesEntry(entries.get(next))) {
-            agreedIndex = Math.max(agreedIndex, entries.get(next++).lastIndex());
-        }
-        Configuration before = null;
-        for (; next < entries.size(); next++) {
-            Configuration after = entries.get(next).configuration();
-            if (after != null) {
-                if (isLeftOutOf(before == null ? log.configurationAt(agreedIndex) : before) && !isLeftOutOf(after)) {
-                    return true;
-                }
-                before = after;
-            }
-        }
-        return false;
-    }
-
-    private boolean isLeftOutOf(Configuration configuration) {
-        return !configuration.members().isEmpty() && !configuration.members().contains(replica.id());
-    }
-
     /** True if the log agrees with the leader's up to {@code index}: what is committed always does (Raft 5.4). */
     private boolean matches(long index, int term) {
         if (index > log.commitIndex()) {
@@ -220,11 +131,11 @@ final class Following {
 
     /** Nothing is taken in before it is written down that promises were lost; the leader hears of it then, and sends again. */
     private void forget() {
-        replica.forget();
+        replica.on(Event.OUTLIVED);
         acknowledge();
     }
 
-    private boolean matchesEntry(EntryRef entry) {
+    boolean matchesEntry(EntryRef entry) {
         return entry.lastIndex() <= log.lastIndex() && matches(entry.lastIndex(), entry.term());
     }
 
@@ -241,6 +152,7 @@ final class Following {
                 && holdsIt
                 && isMeant
                 && replica.rules.mayReadmit(true, replica.configuration().isVoter(replica.id()))) {
+            replica.on(Event.READMITTED);
             replica.voteFor(replica.leaderId()); // In this term, there is no other.
             acknowledge();
         }

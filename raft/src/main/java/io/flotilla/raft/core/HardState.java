@@ -12,7 +12,7 @@ public record HardState(int term, int votedFor) {
 
     /**
      * Instead of a vote: this replica lost what it had promised. It votes for nobody in any term until its leader readmits it
-     * (see {@link DurableState#forgetful}).
+     * (see {@link io.flotilla.raft.trust.Trust#votes}).
      */
     public static final int FORGOTTEN = -2;
 

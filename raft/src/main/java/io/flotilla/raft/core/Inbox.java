@@ -17,6 +17,7 @@ import io.flotilla.raft.message.SnapshotResponse;
 import io.flotilla.raft.message.TimeoutNow;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
+import io.flotilla.raft.trust.Trust.Event;
 
 /** One handler per message: what its term says about ours, and whose affair the rest is. */
 final class Inbox {
@@ -196,7 +197,7 @@ final class Inbox {
             return;
         }
         if (replica.isOutlivedBy(request.incarnation())) {
-            replica.forget();
+            replica.on(Event.OUTLIVED);
         }
         if (replica.remembers()) {
             lease.promise(request.leaseNanos());

@@ -8,6 +8,7 @@ import io.flotilla.raft.message.TimeoutNow;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.quorum.Quorum;
+import io.flotilla.raft.trust.Trust.Event;
 import java.util.function.IntPredicate;
 
 /** What a replica does as leader: takes proposals, commits what its followers acknowledge, hands over, notices its limits. */
@@ -60,7 +61,7 @@ final class Leading {
 
     /** Opens the term with an entry without content: it lets everything before it commit (Raft section 8). */
     void start() {
-        replica.complete(); // Whatever counts is in the log of whoever is elected.
+        replica.on(Event.ELECTED);
         ticksWithoutQuorum = 0;
         unsettled.clear();
         lease.start();

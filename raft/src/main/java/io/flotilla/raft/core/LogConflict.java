@@ -10,4 +10,4 @@ import org.jspecify.annotations.NullMarked;
  * @param diverges false if the entry may just be the uncommitted tail of a former leader
  */
 @NullMarked
-public record LogConflict(long index, boolean committed, boolean diverges) {}
+record LogConflict(long index, boolean committed, boolean diverges) {}

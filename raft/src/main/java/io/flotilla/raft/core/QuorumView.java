@@ -1,6 +1,7 @@
 package io.flotilla.raft.core;
 
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.trust.Trust;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,11 +29,18 @@ public interface QuorumView {
      */
     boolean isFullMember();
 
-    /** True if this replica lost what it had promised and has not been readmitted. */
-    boolean isForgetful();
+    /** How far the group can rely on this replica. */
+    Trust trust();
 
-    /** True if this replica may lack entries that it had acknowledged (see {@link DurableState#incomplete}). */
-    boolean isIncomplete();
+    /** True if this replica lost what it had promised and has not been readmitted. */
+    default boolean isForgetful() {
+        return !trust().votes();
+    }
+
+    /** True if this replica may lack entries that it had acknowledged. */
+    default boolean isIncomplete() {
+        return trust().isIncomplete();
+    }
 
     /** True if others have committed entries that this replica does not have on its own disk yet. */
     boolean isBehindCommit();

@@ -5,6 +5,8 @@ import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
+import io.flotilla.raft.trust.Trust.Event;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
@@ -34,6 +36,7 @@ public final class RaftCore implements QuorumView {
     private final Lease lease;
     private final Completion completion;
     private final Inbox inbox;
+    private final LogChecks checks;
     private boolean isTimeKnown;
     private final Output output;
     private long noticedCommitIndex;
@@ -57,6 +60,7 @@ public final class RaftCore implements QuorumView {
         roles = new Roles(replica, election, following, leading, reads, lease);
         completion = new Completion(replica, following, life);
         inbox = new Inbox(replica, roles, election, following, leading, reads, lease, completion);
+        checks = new LogChecks(replica, following, roles);
         output = new Output(replica, replication, reads, found.hardState());
     }
 
@@ -224,16 +228,9 @@ public final class RaftCore implements QuorumView {
         roles.learnRecovery(term);
     }
 
-    /** The conflict that a leader's message shows and that truncation must not settle, or null. Ask before {@link #step}. */
-    public LogConflict conflictWith(RaftMessage message) {
-        return following.conflictWith(message);
-    }
-
-    /** Tells a leader that this forgetful replica does not count, and does not follow it. The host must drop that term's messages. */
-    public void refuseLeader(int leader, int term) {
-        roles.becomeFollower(term, leader);
-        following.acknowledge();
-        replica.forgetLeader();
+    /** The checks that the host must pass each message through before {@link #step}. */
+    public LogChecks checks() {
+        return checks;
     }
 
     private String obstacleToDecidingAlone() {
@@ -243,30 +240,25 @@ public final class RaftCore implements QuorumView {
         return following.isInstalling() ? "a snapshot is about to take the place of its log" : null;
     }
 
-    /** The host has learned that this replica's disk lost votes or entries before it opened; see {@link DurableState#forgetful}. */
-    public void forget() {
-        roles.forget();
+    /** The host has learned of {@link Event#STATE_LOST} or {@link Event#ROLLBACK_FOUND} after this replica opened. */
+    public void forget(Event cause) {
+        roles.forget(cause);
     }
 
-    /** The followers of this leader that lost what they had promised (see {@link DurableState#forgetful}). */
+    /** The followers of this leader that lost what they had promised (see {@link Trust#votes}). */
     public NodeSet forgetfulPeers() {
         return leading.forgetful();
     }
 
     @Override
-    public boolean isForgetful() {
-        return replica.isForgetful();
+    public Trust trust() {
+        return replica.trust();
     }
 
     @Override
     public boolean isFullMember() {
         Configuration members = configuration();
         return !isForgetful() && !members.isJoint() && members.isVoter(replica.id());
-    }
-
-    @Override
-    public boolean isIncomplete() {
-        return replica.isIncomplete();
     }
 
     /** True if {@code node} follows this leader so closely that it may vote, or take over. */
@@ -458,14 +450,6 @@ public final class RaftCore implements QuorumView {
         return following.firstNewIndex(request);
     }
 
-    /**
-     * True if {@code request} would append a configuration that adds this replica back after a removal, so that its log predates that
-     * removal. Never true of a forgetful replica: a new one also copies the removals of its predecessors. Changes nothing.
-     */
-    public boolean isAddedBackBy(AppendRequest request) {
-        return following.isAddedBackBy(request);
-    }
-
     /** A message from the replica of this group on node {@code from}. */
     public void step(int from, RaftMessage message) {
         if (from == replica.id()) {
@@ -491,7 +475,14 @@ public final class RaftCore implements QuorumView {
 
     /** Everything to do since the last call. */
     public Ready ready() {
-        return output.take();
+        Ready ready = output.take();
+        if (ready.commitIndex() > 0) {
+            replica.on(Event.COMMITTED);
+            if (replica.hasCommittedInTerm()) {
+                checks.committedAsLeader();
+            }
+        }
+        return ready;
     }
 
     // ---- state, for the host's decisions and for people

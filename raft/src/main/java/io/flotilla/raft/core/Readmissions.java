@@ -3,11 +3,12 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.message.Readmission;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The leader's side of taking in followers that have lost their memory ({@link DurableState#forgetful}). Such a follower first loses its
+ * The leader's side of taking in followers that have lost their memory ({@link Trust#votes}). Such a follower first loses its
  * vote; a configuration names the incarnation in which it comes in again; once that is committed, it is told that it may promise anew.
  */
 final class Readmissions {

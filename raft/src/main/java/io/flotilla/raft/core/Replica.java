@@ -4,6 +4,9 @@ import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.quorum.Quorum;
+import io.flotilla.raft.trust.LostTail;
+import io.flotilla.raft.trust.Trust;
+import io.flotilla.raft.trust.Trust.Event;
 import java.util.function.IntPredicate;
 
 /** What every part of one core shares: who this replica is, its term, vote, role, log, and what it has to say. */
@@ -16,14 +19,16 @@ final class Replica {
     /** The incarnation in which this replica is readmitted if it has lost its memory. */
     private final long newIncarnation;
 
-    private final LostTail lostTail;
     private final IntPredicate isUp = this::isUp;
+    /** Its vote is {@link HardState#FORGOTTEN} exactly while {@link #trust} does not vote. */
     private HardState hardState;
+
+    private Trust trust;
     private Role role = Role.FOLLOWER;
     private int leaderId = RaftCore.NO_NODE;
     private NodeSet upNodes = NodeSet.EMPTY;
     private Configuration forced;
-    private boolean incomplete;
+
     private long nowNanos;
 
     /** The log has earlier terms, and since the start no leader has shown that the group used no later ones. */
@@ -34,9 +39,8 @@ final class Replica {
         this.options = options;
         this.rules = rules;
         this.log = new RaftLog(found, rules);
-        boolean isFoundOut = found.forgetful() && !found.hardState().isForgetful();
-        this.incomplete = found.incomplete();
-        this.lostTail = found.lostTail();
+        this.trust = found.hardState().isForgetful() ? found.trust().after(Event.STATE_LOST) : found.trust();
+        boolean isFoundOut = !trust.votes() && !found.hardState().isForgetful();
         int term = found.hardState().term();
         this.mayRepeatTerms = log.lastTerm() > 0;
         this.outbox = new Outbox(isFoundOut ? new HardState(term, RaftCore.NO_NODE) : found.hardState(), rules);
@@ -106,8 +110,27 @@ final class Replica {
      * loses its vote in the same write: with the new term and the old members, it could otherwise depose the recovery's leader.
      */
     void enterTerm(int term) {
-        boolean abstains = isForgetful() || missedRecoveryBefore(term);
-        hardState = new HardState(term, abstains ? HardState.FORGOTTEN : RaftCore.NO_NODE);
+        if (missedRecoveryBefore(term)) {
+            on(Event.RECOVERY_MISSED);
+        }
+        clearVote(term);
+    }
+
+    Trust trust() {
+        return trust;
+    }
+
+    /** The only way in which the trust changes. A vote that is lost or regained is part of the next hard state. */
+    void on(Event event) {
+        boolean voted = trust.votes();
+        trust = trust.after(event);
+        if (trust.votes() != voted) {
+            clearVote(term());
+        }
+    }
+
+    private void clearVote(int term) {
+        hardState = new HardState(term, trust.votes() ? RaftCore.NO_NODE : HardState.FORGOTTEN);
     }
 
     /** True if this replica has entries, and a term is its first sign of a forced recovery. */
@@ -121,12 +144,12 @@ final class Replica {
 
     /** True if this replica lost what it had promised, and has not been readmitted. */
     boolean isForgetful() {
-        return hardState.isForgetful();
+        return !trust.votes();
     }
 
     /**
      * True if this replica runs on an earlier disk again, and finds that out just now: others know it in an {@code incarnation} that came
-     * after the one it is in. What that has promised is lost with its disk, so what remains is to {@link #forget}.
+     * after the one it is in. What that has promised is lost with its disk.
      */
     boolean isOutlivedBy(long incarnation) {
         boolean isAnother = incarnation != Configuration.FIRST_INCARNATION
@@ -134,27 +157,14 @@ final class Replica {
         return !isForgetful() && rules.hasForgotten(isAnother);
     }
 
-    void forget() {
-        hardState = new HardState(term(), HardState.FORGOTTEN);
-    }
-
     long newIncarnation() {
         return newIncarnation;
     }
 
-    /** True if entries that this replica acknowledged may be missing from the end of its log; see {@link Completion}. */
-    boolean isIncomplete() {
-        return incomplete;
-    }
-
     /** True if a candidate whose log ends there may lack entries that this replica acknowledged and lost. */
     boolean mayHaveLostMoreThan(int lastTerm, long lastIndex) {
-        return incomplete && !rules.isUpToDate(lastTerm, lastIndex, lostTail.lastTerm(), lostTail.lastIndex());
-    }
-
-    /** Nothing is missing any more that counts. */
-    void complete() {
-        incomplete = false;
+        LostTail lostTail = trust.lostTail();
+        return lostTail != null && !rules.isUpToDate(lastTerm, lastIndex, lostTail.lastTerm(), lostTail.lastIndex());
     }
 
     /** True if this replica may vote and be counted, as far as its memory goes. */

@@ -139,7 +139,7 @@ final class Replication {
 
     /**
      * A learner must also have acknowledged the configuration. One that returns to the group may discard its old log when it gets that
-     * entry ({@link RaftCore#isAddedBackBy}), and a voter that does so can cost the group its majority.
+     * entry ({@link LogChecks#checkEntries}), and a voter that does so can cost the group its majority.
      */
     private boolean isCaughtUp(Progress peer) {
         return peer.isCaughtUp(log.commitIndex())

@@ -3,6 +3,7 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.message.LeaderResigned;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.VoteResult;
+import io.flotilla.raft.trust.Trust.Event;
 
 /** Who this replica is, and every way from one role to another (Raft figure 4, with pre-vote between). */
 final class Roles {
@@ -89,7 +90,7 @@ final class Roles {
     }
 
     /** See {@link RaftCore#forget}. */
-    void forget() {
+    void forget(Event cause) {
         if (replica.isLeader()) {
             resign();
         }
@@ -97,7 +98,7 @@ final class Roles {
             becomeFollower(replica.term(), RaftCore.NO_NODE);
         }
         election.closePolls();
-        replica.forget();
+        replica.on(cause);
         following.acknowledge();
     }
 
@@ -111,6 +112,7 @@ final class Roles {
     /** See {@link RaftCore#forceSoleVoter} and {@link RaftCore#foundAnew}. The election is as any other, with one voter. */
     void force(int term) {
         becomeFollower(term, RaftCore.NO_NODE);
+        replica.on(Event.FORCED);
         replica.force(Configuration.of(replica.id()).in(replica.configuration().incarnations()));
         startTerm(false);
     }

@@ -2,7 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.Envelope;
 import io.flotilla.raft.core.HardState;
-import io.flotilla.raft.core.LogConflict;
+import io.flotilla.raft.core.LogChecks;
 import io.flotilla.raft.core.LogMark;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Ready;
@@ -17,6 +17,7 @@ import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.ReadIndexRequest;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Verdict;
 import io.netty.buffer.ByteBuf;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -33,6 +34,7 @@ final class GroupDriver {
 
     private final RaftGroup group;
     private final RaftCore core;
+    private final LogChecks checks;
     private final GroupStorage storage;
     private final GroupListener listener;
     private final Outbox outbox;
@@ -82,6 +84,7 @@ final class GroupDriver {
             ElectionWitness witness) {
         this.group = group;
         this.core = group.core();
+        this.checks = core.checks();
         this.incomplete = core.isIncomplete();
         this.storage = storage;
         this.listener = listener;
@@ -168,7 +171,7 @@ final class GroupDriver {
                 succession.askedForVote(request);
             }
             input(() -> {
-                if (listener.ignoresTerm(step.term()) || isSupersededBy(from, step)) {
+                if (checks.refuses(step.term()) || !follows(checks.checkMessage(from, step, storage))) {
                     return;
                 }
                 if (step instanceof AppendRequest request) {
@@ -204,35 +207,22 @@ final class GroupDriver {
         }
     }
 
-    private boolean isSupersededBy(int leader, RaftMessage message) {
-        LogConflict conflict = core.conflictWith(message);
-        if (conflict != null && conflict.diverges() && listener.refusesLeader(message.term())) {
-            core.refuseLeader(leader, message.term());
-            return true;
+    /** Passes a verdict on to the listener. Returns true if there is none. */
+    private boolean follows(@Nullable Verdict verdict) {
+        if (verdict != null) {
+            listener.cannotFollow(verdict);
         }
-        return conflict != null && !listener.keepsLogWhenSuperseded(conflict.committed());
+        return verdict == null;
     }
 
     private void append(int from, AppendRequest received, int bytes) {
         throttle.received(received, bytes);
         AppendRequest request = pace.admit(received, bytes);
-        if (canContinueWith(request)) {
+        if (follows(checks.checkEntries(request, storage))) {
             sync.received(request, bytes);
             core.step(from, request);
         }
         pace.releaseAfter(core.lastIndex());
-    }
-
-    private boolean canContinueWith(AppendRequest request) {
-        long first = core.firstNewIndex(request);
-        if (first == 0) {
-            return true;
-        }
-        if (!storage.continueFrom(first - 1, request.purged())) {
-            listener.stale();
-            return false;
-        }
-        return listener.takesEntries(request) && (!core.isAddedBackBy(request) || listener.keepsLogWhenAddedBack());
     }
 
     void close() {
@@ -387,6 +377,9 @@ final class GroupDriver {
         succession.roleChanged();
         snapshots.stop();
         listener.roleChanged(state.role(), state.leaderId(), state.term());
+        if (role != Role.LEADER && state.leaderId() != RaftCore.NO_NODE) {
+            follows(checks.checkLog(storage));
+        }
     }
 
     private static boolean isCandidate(Role role) {

@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.LogTraits;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.Purged;
 import io.flotilla.raft.pacing.IntakeBudget;
@@ -11,11 +12,11 @@ import java.util.List;
  * The log, votes and snapshots of one group. Every call and every callback is on the group's shard loop; nothing here
  * blocks. Calls take effect in the order made. What has become durable is told through {@link RaftGroup#appended}.
  */
-public interface GroupStorage {
+public interface GroupStorage extends LogTraits {
     /** Makes term and vote durable, then calls back. A failure is told through {@link RaftGroup#fail} instead. */
     void persist(HardState state, Runnable persisted);
 
-    /** Notes durably that the log holds everything again that counts; see {@link io.flotilla.raft.core.DurableState#incomplete}. */
+    /** Notes durably that the log holds everything again that counts; see {@link io.flotilla.raft.trust.Trust#isIncomplete}. */
     void complete();
 
     /** Drops every entry from this index on. */
@@ -39,15 +40,6 @@ public interface GroupStorage {
     /** Returns {@link Purged#cleanedIndex} of this log. It rises after reads show the cleaning. */
     default long cleanedIndex() {
         return 0;
-    }
-
-    /**
-     * Prepares for a leader's entries after an index, up to which the logs agree.
-     *
-     * @return false if this log is stale: it depends on records that the leader has purged
-     */
-    default boolean continueFrom(long index, Purged leader) {
-        return true;
     }
 
     /** The memory for received entries, which all groups on this disk share. */

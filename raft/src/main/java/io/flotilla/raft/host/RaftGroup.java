@@ -8,6 +8,7 @@ import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
 import io.netty.buffer.ByteBuf;
 import java.util.function.IntPredicate;
 
@@ -128,8 +129,8 @@ public final class RaftGroup implements LeaderControl {
     }
 
     /** Gives up this replica's vote until a leader readmits it; see {@link RaftCore#forget}. */
-    public void forget() {
-        input(core::forget);
+    public void forget(Trust.Event cause) {
+        input(() -> core.forget(cause));
     }
 
     /** Says who is to lead once this leader has lost its vote; see {@link RaftCore#nameSuccessor}. */

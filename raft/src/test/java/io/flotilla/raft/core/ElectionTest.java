@@ -19,6 +19,8 @@ import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.LostTail;
+import io.flotilla.raft.trust.Trust;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -74,8 +76,9 @@ class ElectionTest {
 
     private static DurableState found(Configuration members, boolean forgetful, boolean incomplete) {
         DurableState fresh = DurableState.fresh(members);
-        return new DurableState(
-                fresh.hardState(), 0, 0, List.of(), 0, 0, fresh.configurations(), forgetful, incomplete);
+        Trust trust = new Trust(
+                forgetful ? Trust.State.ABSTAINING : Trust.State.VOTING, incomplete ? LostTail.UNBOUNDED : null);
+        return new DurableState(fresh.hardState(), 0, 0, List.of(), 0, 0, fresh.configurations(), trust);
     }
 
     @Test
@@ -314,7 +317,7 @@ class ElectionTest {
     @Test
     void aLeaderThatLearnsOfItsLostStateResignsAndDoesNotVote() {
         RaftCore core = leader();
-        core.forget();
+        core.forget(Trust.Event.STATE_LOST);
 
         Ready ready = core.ready();
         assertThat(ready.hardState()).isEqualTo(new HardState(1, HardState.FORGOTTEN));
@@ -337,7 +340,7 @@ class ElectionTest {
         drain(core);
         assertThat(core.role()).isEqualTo(Role.CANDIDATE);
 
-        core.forget();
+        core.forget(Trust.Event.STATE_LOST);
         drain(core);
         core.step(3, new VoteResponse(2, false, true));
         assertThat(core.role()).isEqualTo(Role.FOLLOWER);
@@ -435,7 +438,7 @@ class ElectionTest {
 
     private static RaftCore restarted(Configuration members) {
         DurableState found = new DurableState(
-                new HardState(1, 2), 1, 1, List.of(), 1, 1, List.of(new ConfigurationAt(0, members)), false, false);
+                new HardState(1, 2), 1, 1, List.of(), 1, 1, List.of(new ConfigurationAt(0, members)), Trust.INTACT);
         RaftCore core = new RaftCore(new RaftOptions(1, 10, 2, 1000, 100, 0, 64), found, () -> 0L);
         core.nodeUp(3);
         return core;

@@ -24,6 +24,7 @@ import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,7 +60,7 @@ class FollowingTest {
     /** A follower whose log begins behind index 3, and ends at 4. */
     private static RaftCore compacted() {
         return core(new DurableState(
-                new HardState(1, 2), 3, 1, List.of(), 4, 4, List.of(new ConfigurationAt(3, THREE)), false, false));
+                new HardState(1, 2), 3, 1, List.of(), 4, 4, List.of(new ConfigurationAt(3, THREE)), Trust.INTACT));
     }
 
     @Test
@@ -240,7 +241,14 @@ class FollowingTest {
     private static boolean isReadmitted(int from, Readmission message) {
         Configuration learning = new Configuration(NodeSet.of(2, 3), NodeSet.of(1), NodeSet.EMPTY);
         RaftCore core = core(new DurableState(
-                HardState.INITIAL, 0, 0, List.of(), 0, 0, List.of(new ConfigurationAt(0, learning)), true, false));
+                HardState.INITIAL,
+                0,
+                0,
+                List.of(),
+                0,
+                0,
+                List.of(new ConfigurationAt(0, learning)),
+                Trust.INTACT.after(Trust.Event.STATE_LOST)));
         drain(core);
         core.step(2, append(1, 0, 0, 0, EntryRef.single(1, 1, EntryKind.LEADER_CHANGE, 0)));
         drain(core);
@@ -277,8 +285,7 @@ class FollowingTest {
                 2,
                 0,
                 List.of(new ConfigurationAt(0, THREE), new ConfigurationAt(1, before), new ConfigurationAt(2, now)),
-                false,
-                false));
+                Trust.INTACT));
         core.step(2, append(1, 0, 0, 0, EntryRef.configuration(1, 1, before, 0), EntryRef.configuration(2, 1, now, 0)));
         assertThat(core.isForgetful()).isFalse();
     }
@@ -310,8 +317,7 @@ class FollowingTest {
                 20,
                 12,
                 List.of(new ConfigurationAt(10, THREE), new ConfigurationAt(18, Configuration.of(1, 2))),
-                false,
-                false);
+                Trust.INTACT);
         RaftCore core = core(found);
 
         assertThat(core.status())
@@ -331,7 +337,7 @@ class FollowingTest {
                         List.of()));
         assertThat(core.termAt(14)).isEqualTo(2);
         assertThat(core.hasReady()).isFalse();
-        assertThatThrownBy(() -> new DurableState(HardState.INITIAL, 5, 1, List.of(), 4, 5, List.of(), false, false))
+        assertThatThrownBy(() -> new DurableState(HardState.INITIAL, 5, 1, List.of(), 4, 5, List.of(), Trust.INTACT))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -345,8 +351,15 @@ class FollowingTest {
         Configuration joint = new Configuration(THREE.voters(), NodeSet.EMPTY, others);
         assertThat(core(DurableState.fresh(joint)).isFullMember()).isFalse();
         DurableState fresh = DurableState.fresh(THREE);
-        DurableState forgetful =
-                new DurableState(fresh.hardState(), 0, 0, List.of(), 0, 0, fresh.configurations(), true, false);
+        DurableState forgetful = new DurableState(
+                fresh.hardState(),
+                0,
+                0,
+                List.of(),
+                0,
+                0,
+                fresh.configurations(),
+                Trust.INTACT.after(Trust.Event.STATE_LOST));
         assertThat(core(forgetful).isFullMember()).isFalse();
     }
 
@@ -371,9 +384,10 @@ class FollowingTest {
         core.step(2, append(1, 1, 1, 2, EntryRef.records(2, 2, 1, 1), EntryRef.records(3, 3, 1, 1)));
         drain(core);
 
-        assertThat(core.conflictWith(append(2, 1, 1, 1, EntryRef.records(2, 2, 2, 1))))
+        assertThat(core.checks().conflictWith(append(2, 1, 1, 1, EntryRef.records(2, 2, 2, 1))))
                 .isEqualTo(new LogConflict(2, true, true));
-        assertThat(core.conflictWith(append(2, 1, 1, 1, EntryRef.records(2, 2, 1, 1), EntryRef.records(3, 3, 2, 1))))
+        assertThat(core.checks()
+                        .conflictWith(append(2, 1, 1, 1, EntryRef.records(2, 2, 1, 1), EntryRef.records(3, 3, 2, 1))))
                 .as("Raft truncates an uncommitted entry")
                 .isNull();
     }
@@ -431,32 +445,36 @@ class FollowingTest {
         core.partTaken(core.ready().part(), 0);
     }
 
+    private static boolean isAddedBack(RaftCore core, AppendRequest request) {
+        return core.checks().checkEntries(request, KindOfLog.COMPACTED) != null;
+    }
+
     /** The host may discard the log for it. */
     @Test
     void onlyANewEntryThatEndsARemovalAddsAReplicaBack() {
         EntryRef removal = EntryRef.configuration(2, 1, Configuration.of(2, 3), 0);
         EntryRef back = EntryRef.configuration(3, 1, THREE, 0);
         RaftCore core = follower();
-        assertThat(core.isAddedBackBy(append(1, 1, 1, 0, removal, back))).isTrue();
-        assertThat(core.isAddedBackBy(append(1, 1, 1, 0, removal))).isFalse();
-        assertThat(core.isAddedBackBy(append(1, 1, 1, 0, EntryRef.configuration(2, 1, THREE, 0))))
+        assertThat(isAddedBack(core, append(1, 1, 1, 0, removal, back))).isTrue();
+        assertThat(isAddedBack(core, append(1, 1, 1, 0, removal))).isFalse();
+        assertThat(isAddedBack(core, append(1, 1, 1, 0, EntryRef.configuration(2, 1, THREE, 0))))
                 .as("it never left")
                 .isFalse();
 
         core.step(3, append(2, 1, 1, 0, removal));
-        assertThat(core.isAddedBackBy(append(2, 1, 1, 0, removal, back))).isTrue();
-        assertThat(core.isAddedBackBy(append(2, 2, 1, 0, EntryRef.configuration(3, 1, Configuration.of(2), 0))))
+        assertThat(isAddedBack(core, append(2, 1, 1, 0, removal, back))).isTrue();
+        assertThat(isAddedBack(core, append(2, 2, 1, 0, EntryRef.configuration(3, 1, Configuration.of(2), 0))))
                 .as("it stays out")
                 .isFalse();
-        assertThat(core.isAddedBackBy(append(1, 2, 1, 0, back)))
+        assertThat(isAddedBack(core, append(1, 2, 1, 0, back)))
                 .as("a deposed leader")
                 .isFalse();
-        assertThat(core.isAddedBackBy(append(2, 2, 2, 0, EntryRef.configuration(3, 2, THREE, 0))))
+        assertThat(isAddedBack(core, append(2, 2, 2, 0, EntryRef.configuration(3, 2, THREE, 0))))
                 .as("the logs differ before it")
                 .isFalse();
 
         core.step(3, append(2, 2, 1, 0, back));
-        assertThat(core.isAddedBackBy(append(2, 1, 1, 0, removal, back)))
+        assertThat(isAddedBack(core, append(2, 1, 1, 0, removal, back)))
                 .as("a repeated request")
                 .isFalse();
     }
@@ -471,22 +489,22 @@ class FollowingTest {
                 EntryRef.configuration(2, 1, Configuration.of(2, 3), 0),
                 EntryRef.configuration(3, 1, THREE, 0));
         RaftCore forgetful = follower();
-        forgetful.forget();
-        assertThat(forgetful.isAddedBackBy(request)).isFalse();
+        forgetful.forget(Trust.Event.STATE_LOST);
+        assertThat(isAddedBack(forgetful, request)).isFalse();
 
         RaftCore installing = follower();
         startInstalling(installing, 2);
-        assertThat(installing.isAddedBackBy(request)).isFalse();
+        assertThat(isAddedBack(installing, request)).isFalse();
 
         RaftCore fresh = core(DurableState.fresh(Configuration.NONE));
-        assertThat(fresh.isAddedBackBy(append(1, 0, 0, 0, EntryRef.configuration(1, 1, THREE, 0))))
+        assertThat(isAddedBack(fresh, append(1, 0, 0, 0, EntryRef.configuration(1, 1, THREE, 0))))
                 .isFalse();
     }
 
     @Test
     void aForgetfulReplicaIsNotReadmittedWhileItsLogGivesItAVote() {
         RaftCore core = follower();
-        core.forget();
+        core.forget(Trust.Event.STATE_LOST);
         drain(core);
         core.step(2, new Readmission(1, 1, Configuration.FIRST_INCARNATION));
         assertThat(core.isForgetful()).isTrue();
@@ -497,7 +515,7 @@ class FollowingTest {
     void aForgetfulReplicaIsReadmittedOnlyWithAnEntryOfTheLeadersTerm() {
         Configuration learning = new Configuration(NodeSet.of(2, 3), NodeSet.of(1), NodeSet.EMPTY);
         RaftCore core = follower();
-        core.forget();
+        core.forget(Trust.Event.STATE_LOST);
         drain(core);
         core.step(3, append(2, 1, 1, 0, EntryRef.configuration(2, 1, learning, 0), EntryRef.records(3, 3, 2, 1)));
         drain(core);
@@ -529,18 +547,18 @@ class FollowingTest {
     void aDeposedLeadersEntriesAreNoConflict() {
         RaftCore core = follower();
         core.step(3, append(2, 1, 1, 2, EntryRef.records(2, 2, 2, 1)));
-        assertThat(core.conflictWith(append(1, 1, 1, 1, EntryRef.records(2, 2, 1, 1))))
+        assertThat(core.checks().conflictWith(append(1, 1, 1, 1, EntryRef.records(2, 2, 1, 1))))
                 .isNull();
     }
 
     @Test
     void beforeTheLogsStartOnlyALaterTermIsAConflict() {
         RaftCore core = core(new DurableState(
-                new HardState(3, 2), 3, 2, List.of(), 4, 4, List.of(new ConfigurationAt(3, THREE)), false, false));
-        assertThat(core.conflictWith(append(3, 2, 1, 0))).isNull();
-        assertThat(core.conflictWith(append(3, 2, 2, 0))).isNull();
-        assertThat(core.conflictWith(append(3, 2, 3, 0))).isEqualTo(new LogConflict(2, true, true));
-        assertThat(core.conflictWith(append(3, 3, 1, 0)))
+                new HardState(3, 2), 3, 2, List.of(), 4, 4, List.of(new ConfigurationAt(3, THREE)), Trust.INTACT));
+        assertThat(core.checks().conflictWith(append(3, 2, 1, 0))).isNull();
+        assertThat(core.checks().conflictWith(append(3, 2, 2, 0))).isNull();
+        assertThat(core.checks().conflictWith(append(3, 2, 3, 0))).isEqualTo(new LogConflict(2, true, true));
+        assertThat(core.checks().conflictWith(append(3, 3, 1, 0)))
                 .as("the term just before the start is known")
                 .isEqualTo(new LogConflict(3, true, true));
     }
@@ -550,9 +568,9 @@ class FollowingTest {
     void oneOfTwoVotersReportsAnUncommittedConflictAndStopsAtACommittedOne() {
         RaftCore core = core(DurableState.fresh(Configuration.of(1, 2)));
         core.step(2, append(1, 0, 0, 1, EntryRef.records(1, 1, 1, 1), EntryRef.records(2, 2, 1, 1)));
-        assertThat(core.conflictWith(append(2, 2, 2, 0))).isEqualTo(new LogConflict(2, false, false));
+        assertThat(core.checks().conflictWith(append(2, 2, 2, 0))).isEqualTo(new LogConflict(2, false, false));
 
-        assertThat(core.conflictWith(append(2, 1, 2, 0))).isNull();
+        assertThat(core.checks().conflictWith(append(2, 1, 2, 0))).isNull();
         assertThatThrownBy(() -> core.step(2, append(2, 1, 2, 0))).isInstanceOf(InvariantViolation.class);
     }
 

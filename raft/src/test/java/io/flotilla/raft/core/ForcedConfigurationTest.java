@@ -14,6 +14,7 @@ import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,8 +128,7 @@ class ForcedConfigurationTest {
                 fresh.lastIndex(),
                 fresh.commitIndex(),
                 fresh.configurations(),
-                true,
-                false);
+                Trust.INTACT.after(Trust.Event.STATE_LOST));
     }
 
     @Test
@@ -163,8 +163,7 @@ class ForcedConfigurationTest {
                 fresh.lastIndex(),
                 fresh.commitIndex(),
                 fresh.configurations(),
-                true,
-                false));
+                Trust.INTACT.after(Trust.Event.STATE_LOST)));
     }
 
     @Test
@@ -277,9 +276,9 @@ class ForcedConfigurationTest {
         old.learnRecovery(term);
         drain(old);
         long last = old.lastIndex();
-        assertThat(old.conflictWith(AppendRequest.probe(term, last, term, 0)))
+        assertThat(old.checks().conflictWith(AppendRequest.probe(term, last, term, 0)))
                 .isEqualTo(new LogConflict(last, false, true));
-        assertThat(old.conflictWith(AppendRequest.probe(term, last, 2, 0)))
+        assertThat(old.checks().conflictWith(AppendRequest.probe(term, last, 2, 0)))
                 .as("a former leader's tail, which an election before the recovery gave up")
                 .isEqualTo(new LogConflict(last, false, false));
     }
@@ -287,15 +286,16 @@ class ForcedConfigurationTest {
     @Test
     void withoutARecoveryOnlyCommittedEntriesConflict() {
         RaftCore core = survivor();
-        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 2, 0))).isNull();
+        assertThat(core.checks().conflictWith(AppendRequest.probe(2, 2, 2, 0))).isNull();
         core.step(2, AppendRequest.probe(1, 2, 1, 2));
         drain(core);
-        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 1, 0))).isNull();
-        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 2, 0))).isEqualTo(new LogConflict(2, true, true));
+        assertThat(core.checks().conflictWith(AppendRequest.probe(2, 2, 1, 0))).isNull();
+        assertThat(core.checks().conflictWith(AppendRequest.probe(2, 2, 2, 0)))
+                .isEqualTo(new LogConflict(2, true, true));
     }
 
     private static long conflictIndex(RaftCore core, RaftMessage message) {
-        LogConflict conflict = core.conflictWith(message);
+        LogConflict conflict = core.checks().conflictWith(message);
         return conflict == null ? 0 : conflict.index();
     }
 
@@ -311,14 +311,14 @@ class ForcedConfigurationTest {
     void anOldLogIgnoresTheFirstAppendAfterARecovery() {
         RaftCore old = LoneCore.follower();
         old.step(2, append(1, 1, 1, 1, EntryRef.records(2, 2, 1, 1)));
-        old.forget();
+        old.forget(Trust.Event.STATE_LOST);
         drain(old);
         int term = RecoveryTerms.next(1, 0);
         AppendRequest request = append(term, 1, 1, 0, EntryRef.records(2, 2, term, 1));
 
         old.step(3, request);
         assertThat(old.termAt(2)).isEqualTo(1);
-        assertThat(old.conflictWith(request)).isEqualTo(new LogConflict(2, false, true));
+        assertThat(old.checks().conflictWith(request)).isEqualTo(new LogConflict(2, false, true));
     }
 
     /** Its leader is of the old history, and would otherwise keep committing with it. */
@@ -335,7 +335,8 @@ class ForcedConfigurationTest {
     void aRefusedLeaderLearnsThatTheReplicaDoesNotCount() {
         RaftCore old = survivor();
         int term = RecoveryTerms.next(1, 0);
-        old.refuseLeader(3, term);
+        old.forget(Trust.Event.ROLLBACK_FOUND);
+        old.checks().checkMessage(3, AppendRequest.probe(term, 2, term, 0), KindOfLog.PLAIN);
 
         AppendResponse answer = (AppendResponse) drain(old);
         assertThat(answer.term()).isEqualTo(term);
@@ -377,10 +378,10 @@ class ForcedConfigurationTest {
     @Test
     void withoutARecoveryASnapshotOrAnAppendReplacesAnUncommittedTail() {
         RaftCore core = survivor();
-        core.forget();
-        assertThat(core.conflictWith(LoneCore.snapshot(2, 2, 2, LoneCore.THREE)))
+        core.forget(Trust.Event.STATE_LOST);
+        assertThat(core.checks().conflictWith(LoneCore.snapshot(2, 2, 2, LoneCore.THREE)))
                 .isNull();
-        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 2, 0))).isNull();
+        assertThat(core.checks().conflictWith(AppendRequest.probe(2, 2, 2, 0))).isNull();
     }
 
     @Test

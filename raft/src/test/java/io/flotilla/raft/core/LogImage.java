@@ -2,6 +2,7 @@ package io.flotilla.raft.core;
 
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.trust.Trust;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -91,8 +92,7 @@ record LogImage(long baseIndex, int baseTerm, Configuration baseConfiguration, L
                                 .toList());
     }
 
-    DurableState recover(
-            HardState hardState, long snapshotIndex, boolean forgetful, boolean incomplete, LostTail lostTail) {
+    DurableState recover(HardState hardState, long snapshotIndex, Trust trust) {
         List<TermStart> starts = new ArrayList<>();
         List<ConfigurationAt> configurations = new ArrayList<>();
         configurations.add(new ConfigurationAt(baseIndex, baseConfiguration));
@@ -107,15 +107,6 @@ record LogImage(long baseIndex, int baseTerm, Configuration baseConfiguration, L
             }
         }
         return new DurableState(
-                hardState,
-                baseIndex,
-                baseTerm,
-                starts,
-                lastIndex(),
-                snapshotIndex,
-                configurations,
-                forgetful,
-                incomplete,
-                lostTail);
+                hardState, baseIndex, baseTerm, starts, lastIndex(), snapshotIndex, configurations, trust);
     }
 }

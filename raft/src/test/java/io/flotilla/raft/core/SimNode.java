@@ -7,6 +7,8 @@ import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.SnapshotRequest;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.trust.LostTail;
+import io.flotilla.raft.trust.Trust;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -111,7 +113,8 @@ final class SimNode {
     /** Links end with the process: nothing from before arrives after the news that it is back. */
     void start() {
         cluster.flights().removeIf(flight -> flight.from() == id);
-        DurableState found = durable.recover(durableHardState, snapshotIndex, forgetful, incomplete, lostTail);
+        Trust trust = new Trust(forgetful ? Trust.State.ABSTAINING : Trust.State.VOTING, incomplete ? lostTail : null);
+        DurableState found = durable.recover(durableHardState, snapshotIndex, trust);
         core = new RaftCore(cluster.options(id), found, random, cluster.rules());
         written = durable;
         mark = new LogMark(written.lastIndex(), 0);

@@ -11,6 +11,8 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.trust.LostTail;
+import io.flotilla.raft.trust.Trust;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -358,7 +360,18 @@ class ComingAndGoingTest extends ThreeBrokers {
         cluster.node(3).host.close(HostCluster.groupId(0));
         HardState voted = new HardState(member(3).group.core().term(), 1);
         List<ConfigurationAt> members = List.of(new ConfigurationAt(0, Configuration.of(1, 2, 3)));
-        cluster.node(3).open(0, new DurableState(voted, 0, 0, List.of(), 0, 0, members, false, true));
+        cluster.node(3)
+                .open(
+                        0,
+                        new DurableState(
+                                voted,
+                                0,
+                                0,
+                                List.of(),
+                                0,
+                                0,
+                                members,
+                                new Trust(Trust.State.VOTING, LostTail.UNBOUNDED)));
         member(3).storage.holdSyncs = true;
         cluster.tick(2 * HostCluster.ELECTION_TICKS);
         assertThat(member(3).storage.records()).containsExactly("a");

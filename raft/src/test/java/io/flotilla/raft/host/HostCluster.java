@@ -8,12 +8,13 @@ import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.RaftOptions;
 import io.flotilla.raft.core.Role;
-import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.ConfigurationPlan;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
+import io.flotilla.raft.trust.Verdict;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -288,13 +289,8 @@ final class HostCluster {
         /** The voters that this replica works towards while it leads, or null. */
         NodeSet target;
 
-        /** What it answers when the group asks about its log. */
-        boolean takesEntries = true;
-
-        boolean keepsLog = true;
-        boolean refusesLeader;
-        int ignoredTerm = -1;
-        boolean isStale;
+        /** The last verdict on its log, or null. */
+        Verdict verdict;
 
         Throwable failure;
         int failures;
@@ -342,33 +338,8 @@ final class HostCluster {
         }
 
         @Override
-        public boolean takesEntries(AppendRequest request) {
-            return takesEntries;
-        }
-
-        @Override
-        public boolean keepsLogWhenAddedBack() {
-            return keepsLog;
-        }
-
-        @Override
-        public boolean keepsLogWhenSuperseded(boolean isCommitted) {
-            return keepsLog && !isCommitted;
-        }
-
-        @Override
-        public boolean refusesLeader(int term) {
-            return refusesLeader;
-        }
-
-        @Override
-        public boolean ignoresTerm(int term) {
-            return term == ignoredTerm;
-        }
-
-        @Override
-        public void stale() {
-            isStale = true;
+        public void cannotFollow(Verdict given) {
+            verdict = given;
         }
 
         @Override
@@ -401,7 +372,6 @@ final class HostCluster {
                 0,
                 0,
                 List.of(new ConfigurationAt(0, Configuration.NONE)),
-                true,
-                false);
+                Trust.INTACT.after(Trust.Event.STATE_LOST));
     }
 }

@@ -58,6 +58,10 @@ final class MemoryStorage implements GroupStorage {
     Purged leadersPurge;
     /** The log cannot continue after this index. */
     long staleAfter = -1;
+
+    boolean hasTombstones;
+    boolean isOutdated;
+    boolean isMetadata;
     /** Snapshots are taken for damaged. */
     boolean refuseSnapshots;
     /** Makes snapshots larger. */
@@ -245,6 +249,26 @@ final class MemoryStorage implements GroupStorage {
     @Override
     public long cleanedIndex() {
         return purgedIndex;
+    }
+
+    @Override
+    public boolean hasTombstones() {
+        return hasTombstones;
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return isOutdated;
+    }
+
+    @Override
+    public boolean hasManifest() {
+        return false;
+    }
+
+    @Override
+    public boolean isMetadata() {
+        return isMetadata;
     }
 
     @Override

@@ -2,6 +2,9 @@ package io.flotilla.raft.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.raft.core.ConfigurationAt;
+import io.flotilla.raft.core.DurableState;
+import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.RecoveryTerms;
@@ -9,14 +12,19 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
+import io.flotilla.raft.trust.Trust.Action;
+import io.flotilla.raft.trust.Trust.Finding;
+import io.flotilla.raft.trust.Verdict;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which bytes reach a replica's log, and when its storage or its listener keeps them out. Node 1 leads first; node 3 is the subject. */
+/** Which bytes reach a replica's log, and when a verdict keeps them out. Node 1 leads first; node 3 is the subject. */
 class StoredEntriesTest extends ThreeBrokers {
     private static final int RECOVERED = RecoveryTerms.next(1, 0);
 
@@ -49,7 +57,7 @@ class StoredEntriesTest extends ThreeBrokers {
         open();
         cluster.breakLinks(3);
         commit("a");
-        member(3).takesEntries = false;
+        member(3).storage.staleAfter = 1;
         sendFrom(1, 1, 2);
         assertThat(member(3).storage.records()).isEmpty();
 
@@ -66,18 +74,18 @@ class StoredEntriesTest extends ThreeBrokers {
         open();
         member(3).storage.staleAfter = 2;
         commit("a");
-        assertThat(member(3).isStale).isFalse();
+        assertThat(member(3).verdict).isNull();
 
         commit("b");
-        assertThat(member(3).isStale).isTrue();
+        assertThat(member(3).verdict).isEqualTo(new Verdict(Finding.STALE, Action.SET_ASIDE));
         assertThat(member(3).storage.records()).containsExactly("a");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aReplicaThatIsAddedBackContinuesItsLogOnlyIfItKeepsIt(boolean keepsLog) {
+    void aReplicaThatIsAddedBackContinuesItsLogUnlessItIsCompacted(boolean keepsLog) {
         open();
-        member(3).keepsLog = keepsLog;
+        member(3).storage.hasTombstones = !keepsLog;
         commit("a");
         cluster.cutOff(3);
         member(1).target = NodeSet.of(1, 2);
@@ -95,31 +103,41 @@ class StoredEntriesTest extends ThreeBrokers {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aSupersededLogIsTruncatedOnlyIfTheReplicaKeepsIt(boolean keepsLog) {
+    void aSupersededLogIsTruncatedOnlyIfItIsTheMetadata(boolean isMetadata) {
         diverge();
-        member(3).keepsLog = keepsLog;
+        member(3).storage.isMetadata = isMetadata;
 
         sendFrom(2, core(2).term(), 2);
-        assertThat(member(3).storage.records()).isEqualTo(keepsLog ? List.of("new") : List.of("old"));
+        assertThat(member(3).storage.records()).isEqualTo(isMetadata ? List.of("new") : List.of("old"));
         assertThat(member(3).failure).isNull();
     }
 
     @Test
-    void aReplicaThatRefusesItsLeaderLeavesItsLogAsItIs() {
-        diverge();
-        member(3).refusesLeader = true;
+    void aReplicaThatRefusesItsLeaderTakesNothingInThatTerm() {
+        List<ConfigurationAt> members = List.of(new ConfigurationAt(5, Configuration.of(1, 2, 3)));
+        Trust rolledBack = Trust.INTACT.after(Trust.Event.ROLLBACK_FOUND);
+        cluster.node(3).open(0, new DurableState(new HardState(1, 1), 5, 1, List.of(), 5, 5, members, rolledBack));
+        cluster.run();
+        member(3).group.receive(2, AppendRequest.probe(RECOVERED, 5, RECOVERED, 0), Unpooled.EMPTY_BUFFER);
+        assertThat(member(3).verdict).isEqualTo(new Verdict(Finding.DIVERGED, Action.REFUSE));
+        cluster.run();
 
-        sendFrom(2, core(2).term(), 2);
-        assertThat(member(3).storage.records()).containsExactly("old");
+        member(3).group.receive(2, AppendRequest.probe(RECOVERED, 5, 1, 0), Unpooled.EMPTY_BUFFER);
         assertThat(member(3).leader).isEqualTo(RaftCore.NO_NODE);
     }
 
     @Test
-    void aReplicaTakesNothingInATermThatItIgnores() {
+    void anOutdatedLogIsSetAsideOnceThereIsALeader() {
         open();
-        member(3).ignoredTerm = core(1).term();
+        member(3).storage.hasTombstones = true;
+        member(3).storage.isOutdated = true;
+        member(3).group.forget(Trust.Event.STATE_LOST);
+        member(3).group.peerDown(1, ElectionCause.Kind.LEADER_DISCONNECTED);
+        assertThat(member(3).verdict).isNull();
+
+        member(3).group.peerUp(1);
         commit("a");
-        assertThat(member(3).storage.records()).isEmpty();
+        assertThat(member(3).verdict).isEqualTo(new Verdict(Finding.OUTDATED, Action.SET_ASIDE));
     }
 
     /** Its notice would carry the new term, in which another node leads. */
@@ -145,7 +163,7 @@ class StoredEntriesTest extends ThreeBrokers {
     @Test
     void aReplicaThatLostItsStateStopsCounting() {
         open();
-        member(3).group.forget();
+        member(3).group.forget(Trust.Event.STATE_LOST);
         cluster.run();
         assertThat(core(1).forgetfulPeers()).isEqualTo(NodeSet.of(3));
     }

@@ -7,6 +7,7 @@ import io.flotilla.raft.core.DurableState;
 import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.trust.Trust;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,7 @@ class SuccessionTest extends ThreeBrokers {
             0,
             0,
             List.of(new ConfigurationAt(0, Configuration.of(1, 2, 3))),
-            false,
-            false);
+            Trust.INTACT);
 
     private void open(int node, int group) {
         FirstElection first = node == 1 ? FirstElection.STAND : FirstElection.HOLD_BACK;

@@ -22,6 +22,7 @@ import io.flotilla.log.model.Remains;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.RaftStatus;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.trust.Trust;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
@@ -259,7 +260,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         follows ? null : replica.leadership().electionCause().toString())
                 .leading(replica.isLeading())
                 .forgetful(replica.quorum().isForgetful())
-                .rolledBack(replica.isRolledBack() && replica.quorum().isForgetful())
+                .rolledBack(replica.quorum().trust().state() == Trust.State.ROLLED_BACK)
                 .incomplete(replica.quorum().isIncomplete())
                 .firstIndex(status.firstIndex())
                 .commitIndex(status.commitIndex())

@@ -1,4 +1,4 @@
-package io.flotilla.raft.core;
+package io.flotilla.raft.trust;
 
 import org.jspecify.annotations.NullMarked;
 
