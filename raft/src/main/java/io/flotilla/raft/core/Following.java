@@ -20,7 +20,7 @@ final class Following {
     /** The highest index known to agree with the log of this term's leader. */
     private long verifiedIndex;
 
-    /** The highest commit index heard of, in any term; may be ahead of what is verified. */
+    /** The highest commit index heard of in this term; may be ahead of what is verified. A recovery can give up an earlier term's. */
     private long leaderCommit;
 
     private InstallSnapshot installing;
@@ -33,6 +33,7 @@ final class Following {
     /** A new term: nothing is known of its leader's log. */
     void enterTerm() {
         verifiedIndex = 0;
+        leaderCommit = 0;
     }
 
     /** True if this replica has heard a commit index of this term's leader, and has reached the highest one that it heard. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
+import io.flotilla.raft.message.CommitNotice;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.RaftMessage;
@@ -343,6 +344,30 @@ class ForcedConfigurationTest {
         assertThat(answer.forgetful()).isTrue();
         assertThat(answer.durableIndex()).isZero();
         assertThat(old.leaderId()).isEqualTo(RaftCore.NO_NODE);
+    }
+
+    @Test
+    void aCommitIndexThatARecoveryGaveUpCommitsNothingNew() {
+        RaftCore old = LoneCore.follower();
+        old.step(2, new CommitNotice(1, 100, 1));
+        int term = followRecovery(old);
+
+        old.step(3, append(term, 1, 1, 1, EntryRef.records(2, 2, term, 1)));
+        assertThat(old.commitIndex()).isEqualTo(1);
+        old.step(3, new CommitNotice(term, 2, term));
+        assertThat(old.commitIndex()).isEqualTo(2);
+        assertThat(old.hasReachedLeaderCommit()).isTrue();
+    }
+
+    /** Has a follower learn that node 3 leads after a recovery, and returns that term. */
+    private static int followRecovery(RaftCore old) {
+        int term = RecoveryTerms.next(1, 0);
+        old.learnRecovery(term);
+        drain(old);
+        old.nodeUp(3);
+        old.step(3, new CommitNotice(term, 0, 0));
+        drain(old);
+        return term;
     }
 
     /** A later recovery compares copies by these gaps to choose the log that survives. */
