@@ -176,13 +176,19 @@ final class Reads {
         for (Reader reader : readers) {
             if (!response.confirmed()) {
                 fail(reader);
-            } else if (replica.rules.mayAnswer(response.index(), log.commitIndex())) {
+            } else if (hasCommitted(response)) {
                 answer(reader, response.index(), response.indexTerm());
             } else {
                 unreached.add(new Unreached(reader.id(), response.index(), tick));
             }
         }
         startRound();
+    }
+
+    /** A log that a recovery gave up may have committed as many entries, but none of the leader's term. */
+    private boolean hasCommitted(ReadIndexResponse response) {
+        long commitIndex = log.termAt(log.commitIndex()) < response.indexTerm() ? 0 : log.commitIndex();
+        return replica.rules.mayAnswer(response.index(), commitIndex);
     }
 
     /** The commit index moved. */

@@ -10,6 +10,8 @@ import io.flotilla.raft.message.CommitNotice;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.RaftMessage;
+import io.flotilla.raft.message.ReadIndexRequest;
+import io.flotilla.raft.message.ReadIndexResponse;
 import io.flotilla.raft.message.SnapshotRequest;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
@@ -357,6 +359,18 @@ class ForcedConfigurationTest {
         old.step(3, new CommitNotice(term, 2, term));
         assertThat(old.commitIndex()).isEqualTo(2);
         assertThat(old.hasReachedLeaderCommit()).isTrue();
+    }
+
+    @Test
+    void aLogThatARecoveryGaveUpServesNoLinearizableRead() {
+        RaftCore old = LoneCore.follower();
+        old.step(2, append(1, 1, 1, 9, EntryRef.records(2, 9, 1, 1)));
+        int term = followRecovery(old);
+
+        old.readIndex(7);
+        ReadIndexRequest request = (ReadIndexRequest) drain(old);
+        old.step(3, new ReadIndexResponse(term, request.number(), true, 3, term));
+        assertThat(old.ready().reads()).isEmpty();
     }
 
     /** Has a follower learn that node 3 leads after a recovery, and returns that term. */
