@@ -25,6 +25,9 @@ final class Following {
 
     private InstallSnapshot installing;
 
+    /** The term in which the last installation began. */
+    private int installingTerm;
+
     Following(Replica replica) {
         this.replica = replica;
         this.log = replica.log;
@@ -220,6 +223,7 @@ final class Following {
             reply(SnapshotResponse.receiving(replica.term(), part.lastIndex(), heldBytes));
         } else {
             installing = new InstallSnapshot(taken.from(), part.lastIndex(), part.lastTerm(), part.configuration());
+            installingTerm = replica.term();
             replica.outbox.install(installing);
         }
     }
@@ -235,15 +239,17 @@ final class Following {
         }
     }
 
-    /** Figure 13, steps 7 and 8. What a snapshot covers is committed, whoever leads by now. */
+    /** Figure 13, steps 7 and 8. A later leader may lack what the snapshot covers, if a recovery gave that up. */
     void snapshotInstalled(InstallSnapshot snapshot) {
         if (snapshot != installing) {
             throw new InvariantViolation(snapshot + " installed, but " + installing + " was asked for");
         }
         installing = null;
         log.reset(snapshot);
-        verifiedIndex = Math.max(verifiedIndex, snapshot.index());
-        replyToSnapshot(snapshot, true);
+        if (installingTerm == replica.term()) {
+            verifiedIndex = Math.max(verifiedIndex, snapshot.index());
+            replyToSnapshot(snapshot, true);
+        }
     }
 
     void snapshotFailed(InstallSnapshot snapshot) {

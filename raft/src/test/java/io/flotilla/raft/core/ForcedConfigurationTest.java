@@ -373,6 +373,19 @@ class ForcedConfigurationTest {
         assertThat(old.ready().reads()).isEmpty();
     }
 
+    @Test
+    void aSnapshotThatARecoveryGaveUpIsNotAcknowledgedToTheNewLeader() {
+        RaftCore old = LoneCore.follower();
+        old.step(2, LoneCore.snapshot(1, 9, 1, LoneCore.THREE));
+        old.partTaken(old.ready().part(), 0);
+        InstallSnapshot install = old.ready().install();
+        followRecovery(old);
+
+        old.snapshotInstalled(install);
+        old.acknowledge();
+        assertThat(((AppendResponse) drain(old)).durableIndex()).isZero();
+    }
+
     /** Has a follower learn that node 3 leads after a recovery, and returns that term. */
     private static int followRecovery(RaftCore old) {
         int term = RecoveryTerms.next(1, 0);
