@@ -142,7 +142,8 @@ public final class LogChecks {
         if (message instanceof AppendRequest request) {
             // Raft truncates what is uncommitted. But two voters' logs conflict only after a restore, and the commit
             // mark may be old.
-            boolean isPair = replica.configuration().voters().size() == 2;
+            Configuration members = replica.configuration();
+            boolean isPair = members.voters().size() == 2 && !members.isJoint();
             LogConflict conflict =
                     conflictUpTo(missedRecovery || isPair ? log.lastIndex() : log.commitIndex(), request);
             // One of two voters has helped to elect the leader, so it stops.

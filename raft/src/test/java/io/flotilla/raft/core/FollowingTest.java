@@ -563,6 +563,17 @@ class FollowingTest {
                 .isEqualTo(new LogConflict(3, true, true));
     }
 
+    /** The old voters can elect a leader without this replica. It would lose its log and its vote for an ordinary election. */
+    @Test
+    void aChangeToTwoVotersIsTruncatedLikeAnyUncommittedEntry() {
+        RaftCore core = follower();
+        Configuration joint = new Configuration(NodeSet.of(1, 2), NodeSet.EMPTY, THREE.voters());
+        core.step(2, append(1, 1, 1, 1, EntryRef.configuration(2, 1, joint, 0)));
+
+        assertThat(core.checks().checkMessage(3, append(2, 2, 2, 1), KindOfLog.PLAIN))
+                .isNull();
+    }
+
     /** A leader of two voters had this one's vote, so it lacks entries only after a restore. */
     @Test
     void oneOfTwoVotersReportsAnUncommittedConflictAndStopsAtACommittedOne() {
