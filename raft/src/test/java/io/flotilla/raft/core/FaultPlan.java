@@ -20,6 +20,9 @@ import java.util.random.RandomGenerator;
  * @param wipes disks lost
  * @param returns disks that were lost and are there again instead of the present one
  * @param powerLosses losses of the last entries that a node had acknowledged
+ * @param rollbacks disks restored from a snapshot, which the node learns at its start
+ * @param truncations corrupt ends of logs, which may include configurations
+ * @param recoveries forced recoveries, while the other nodes go on or are down
  * @param isolation leaders cut off
  * @param reads linearizable reads
  * @param lease the length of leases in units of the virtual clock; 0 for none
@@ -39,6 +42,9 @@ record FaultPlan(
         int wipes,
         int returns,
         int powerLosses,
+        int rollbacks,
+        int truncations,
+        int recoveries,
         int isolation,
         int reads,
         long lease) {
@@ -68,6 +74,9 @@ record FaultPlan(
                 sometimes(random, 15),
                 sometimes(random, 3),
                 sometimes(random, 10),
+                sometimes(random, 4),
+                sometimes(random, 4),
+                sometimes(random, 4),
                 sometimes(random, 4),
                 sometimes(random, 4),
                 sometimes(random, 4),

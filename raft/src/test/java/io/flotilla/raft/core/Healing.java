@@ -37,6 +37,12 @@ final class Healing {
             }
         }
         cluster.showTrueLiveness();
+        for (SimNode node : cluster.nodes()) {
+            // The metadata tells every broker of a recovery, and the operator chooses its history.
+            node.core().learnRecovery(cluster.checker().recoveryTerm());
+            node.core().checks().yieldToLeaders();
+            node.drain();
+        }
         long before = cluster.checker().committedIndex();
         for (int round = 0; round < ROUNDS; round++) {
             settleOneRound();
@@ -62,12 +68,17 @@ final class Healing {
     private boolean hasLostQuorum() {
         for (SimNode node : cluster.nodes()) {
             Configuration members = node.core().configuration();
-            if (!members.equals(Configuration.NONE)
+            if (isInNewestHistory(node)
+                    && !members.equals(Configuration.NONE)
                     && !Quorum.isQuorum(members, id -> !cluster.node(id).hasLost())) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isInNewestHistory(SimNode node) {
+        return node.core().status().lastTerm() >= cluster.checker().recoveryTerm();
     }
 
     private void settleOneRound() {
@@ -112,9 +123,12 @@ final class Healing {
     }
 
     private NodeSet membersInTheEnd() {
-        SimNode last = cluster.nodes().iterator().next();
+        SimNode last = null;
         for (SimNode node : cluster.nodes()) {
-            last = node.core().commitIndex() > last.core().commitIndex() ? node : last;
+            if (isInNewestHistory(node)
+                    && (last == null || node.core().commitIndex() > last.core().commitIndex())) {
+                last = node;
+            }
         }
         return last.core().configuration().members();
     }

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  */
 final class RandomRun {
     private static final int EVENTS = 2500;
+    private static final long HOUR_MS = 3_600_000;
     private static final int MAX_FLIGHTS = 60;
     private static final int MOST_CALM_EVENTS = 3000;
 
@@ -34,6 +35,7 @@ final class RandomRun {
     private final TreeMap<Integer, Integer> speeds = new TreeMap<>();
 
     private NodeSet target;
+    private int recoveries;
     private long lastRead;
     private int isolated = RaftCore.NO_NODE;
     private int isolatedUntil;
@@ -100,6 +102,12 @@ final class RandomRun {
             bringBack(any());
         } else if (chance(plan.powerLosses(), 10)) {
             losePower(any());
+        } else if (chance(plan.rollbacks(), 10)) {
+            harm(any(), SimNode::snapshotOrRollBack);
+        } else if (chance(plan.truncations(), 20)) {
+            harm(any(), node -> node.truncate(random.nextInt(8)));
+        } else if (chance(plan.recoveries(), 40)) {
+            recover(any(), now);
         } else if (chance(plan.reads(), 1)) {
             readSomewhere();
         } else if (chance(plan.pauses(), 4)) {
@@ -123,7 +131,7 @@ final class RandomRun {
             }
         } else if (dice < 95) {
             forLeader(node -> node.propose(1 + random.nextInt(4)));
-        } else if (dice < 98 && (calm || plan.changes() > 0)) {
+        } else if (dice < 98 && (calm || plan.changes() > 0 || recoveries > 0)) {
             forLeader(this::reconcile);
         } else {
             forLeader(node -> node.sendCommitNotice(any().id));
@@ -387,6 +395,26 @@ final class RandomRun {
         }
     }
 
+    private void harm(SimNode node, Consumer<SimNode> fault) {
+        if (node.isRunning() && isDispensable(node)) {
+            fault.accept(node);
+            start(node);
+        }
+    }
+
+    /** An operator takes the others for lost. They may keep their leader until they meet the survivor, or learn its term. */
+    private void recover(SimNode survivor, int now) {
+        if (!isActive(survivor) || survivor.core().role() == Role.LEADER) {
+            return;
+        }
+        cluster.healLinks();
+        isolate(survivor, now);
+        ids.without(survivor.id).forEach(other -> cluster.down(survivor.id, other));
+        if (survivor.force(RecoveryTerms.at(++recoveries * HOUR_MS)) && random.nextBoolean()) {
+            calmDown(() -> survivor.core().configuration().voters().equals(target));
+        }
+    }
+
     /** True if everybody else has all it ever had, and a quorum would without this node, whichever configuration it takes. */
     private boolean isDispensable(SimNode node) {
         for (SimNode other : cluster.nodes()) {
@@ -419,8 +447,10 @@ final class RandomRun {
     /** Everything about this run at this moment, for people. */
     private String describe() {
         StringBuilder all = new StringBuilder(plan.toString());
-        cluster.nodes()
-                .forEach(node -> all.append('\n').append(node.core().status()).append(node.written()));
+        cluster.nodes().forEach(node -> all.append('\n')
+                .append(node.core().status())
+                .append(node.core().trust())
+                .append(node.written()));
         return all.append("\n").append(cluster.flights()).toString();
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Raft's promises (Raft figure 3), checked from outside after every output of every core. */
 final class SafetyChecker {
@@ -17,18 +18,62 @@ final class SafetyChecker {
     private final Map<List<Integer>, Integer> voteOf = new HashMap<>();
     private final Map<Long, Long> committedBefore = new HashMap<>();
     private final Map<Long, Long> answers = new HashMap<>();
-    private final List<EntryRef> committed = new ArrayList<>();
 
-    /** In which term each of {@link #committed} was committed: that of the leader, who knows first. */
-    private final List<Integer> committedInTerm = new ArrayList<>();
+    /** The histories by their first term. Each forced recovery begins one, and the older ones may go on beside it. */
+    private final TreeMap<Integer, History> histories = new TreeMap<>(Map.of(0, new History()));
+
+    private static final class History {
+        final List<EntryRef> committed = new ArrayList<>();
+
+        /** In which term each of {@link #committed} was committed: that of the leader, who knows first. */
+        final List<Integer> committedInTerm = new ArrayList<>();
+
+        long committedIndex() {
+            return committed.isEmpty() ? 0 : committed.get(committed.size() - 1).lastIndex();
+        }
+
+        void add(EntryRef entry, int term) {
+            committed.add(entry);
+            committedInTerm.add(term);
+        }
+    }
 
     SafetyChecker(SimCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** The last index known to be committed by anybody. */
+    /** The last index known to be committed by anybody in the newest history. */
     long committedIndex() {
-        return committed.isEmpty() ? 0 : committed.get(committed.size() - 1).lastIndex();
+        return histories.lastEntry().getValue().committedIndex();
+    }
+
+    /** The term of the last forced recovery, or 0. */
+    int recoveryTerm() {
+        return histories.lastKey();
+    }
+
+    /** The new history keeps what the survivor knows to be committed. It commits the rest of the survivor's log itself. */
+    void onRecovery(SimNode survivor, int term) {
+        long index = survivor.core().commitIndex();
+        int lastTerm = survivor.core().termAt(index);
+        History next = new History();
+        histories.values().stream()
+                .filter(old -> old.committed.stream()
+                        .anyMatch(entry -> entry.lastIndex() == index && entry.term() == lastTerm))
+                .limit(1)
+                .flatMap(old -> old.committed.stream())
+                .filter(entry -> entry.lastIndex() <= index)
+                .forEach(entry -> next.add(entry, 0));
+        histories.put(term, next);
+    }
+
+    /** Without a forced recovery, Raft itself settles every conflict. */
+    void onConflict(SimNode node, LogConflict conflict) {
+        check(conflict == null || recoveryTerm() > 0, "node %s has %s", node.id, conflict);
+    }
+
+    private History historyOf(SimNode node) {
+        return histories.floorEntry(node.core().term()).getValue();
     }
 
     /** One vote per term and voter, over all restarts, as long as its disk is not lost. */
@@ -60,7 +105,7 @@ final class SafetyChecker {
 
     /** A read begins: from now on it must see what is committed now. */
     void onRead(SimNode node, long readId) {
-        committedBefore.put(readId, committedIndex());
+        committedBefore.put(readId, historyOf(node).committedIndex());
     }
 
     private void checkRead(SimNode node, ReadResult read) {
@@ -78,6 +123,7 @@ final class SafetyChecker {
                     node.id,
                     read.index(),
                     node.core().commitIndex());
+            checkHolds(node, read.index());
         }
     }
 
@@ -93,9 +139,11 @@ final class SafetyChecker {
     private void checkLeader(SimNode node, int term) {
         Integer former = leaderOfTerm.putIfAbsent(term, node.id);
         check(former == null || former == node.id, "term %s has leaders %s and %s", term, former, node.id);
+        List<EntryRef> committed = historyOf(node).committed;
         for (int i = 0; i < committed.size(); i++) {
             check(
-                    term <= committedInTerm.get(i) || node.written().holds(committed.get(i)),
+                    term <= historyOf(node).committedInTerm.get(i)
+                            || node.written().holds(committed.get(i)),
                     "leader %s of term %s lacks committed %s",
                     node.id,
                     term,
@@ -124,16 +172,16 @@ final class SafetyChecker {
     /** State machine safety; and nothing is committed that a quorum does not hold on disk. */
     private void checkCommitted(SimNode node) {
         long commitIndex = node.core().commitIndex();
-        for (EntryRef entry : committed) {
-            check(
-                    entry.firstIndex() > commitIndex || node.written().holds(entry),
-                    "node %s committed something else than %s",
-                    node.id,
-                    entry);
+        if (commitIndex == node.written().baseIndex()
+                && RecoveryTerms.isRecoveryBetween(
+                        node.written().baseTerm(), node.core().term())) {
+            return; // A snapshot of an older history may still be installed.
         }
-        while (committedIndex() < commitIndex) {
-            EntryRef next = node.written().at(committedIndex() + 1);
-            check(next != null, "node %s commits index %s that nobody has", node.id, committedIndex() + 1);
+        checkHolds(node, commitIndex);
+        History history = historyOf(node);
+        while (history.committedIndex() < commitIndex) {
+            EntryRef next = node.written().at(history.committedIndex() + 1);
+            check(next != null, "node %s commits index %s that nobody has", node.id, history.committedIndex() + 1);
             check(next.lastIndex() <= commitIndex, "node %s commits a part of %s", node.id, next);
             Configuration members = node.core().configuration();
             check(
@@ -141,8 +189,17 @@ final class SafetyChecker {
                     "node %s commits %s, which no quorum has durably",
                     node.id,
                     next);
-            committed.add(next);
-            committedInTerm.add(node.core().term());
+            history.add(next, node.core().term());
+        }
+    }
+
+    private void checkHolds(SimNode node, long index) {
+        for (EntryRef entry : historyOf(node).committed) {
+            check(
+                    entry.firstIndex() > index || node.written().holds(entry),
+                    "node %s committed something else than %s",
+                    node.id,
+                    entry);
         }
     }
 

@@ -9,6 +9,7 @@ import io.flotilla.raft.message.SnapshotRequest;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.trust.LostTail;
 import io.flotilla.raft.trust.Trust;
+import io.flotilla.raft.trust.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,7 +53,11 @@ final class SimNode {
     /** All that was on disks that are lost. */
     private final List<LogImage> lost = new ArrayList<>();
 
+    /** The last snapshot of its volume, or null. */
+    private Disk volumeSnapshot;
+
     private int life;
+    private boolean rolledBack;
     private boolean forgetful;
 
     /** It runs on an earlier disk, and does not know yet what that means. */
@@ -113,7 +118,10 @@ final class SimNode {
     /** Links end with the process: nothing from before arrives after the news that it is back. */
     void start() {
         cluster.flights().removeIf(flight -> flight.from() == id);
-        Trust trust = new Trust(forgetful ? Trust.State.ABSTAINING : Trust.State.VOTING, incomplete ? lostTail : null);
+        Trust trust = new Trust(Trust.State.VOTING, incomplete ? lostTail : null);
+        if (forgetful) {
+            trust = trust.after(rolledBack ? Trust.Event.ROLLBACK_FOUND : Trust.Event.STATE_LOST);
+        }
         DurableState found = durable.recover(durableHardState, snapshotIndex, trust);
         core = new RaftCore(cluster.options(id), found, random, cluster.rules());
         written = durable;
@@ -158,8 +166,66 @@ final class SimNode {
         outdated = !forgetful;
     }
 
+    /** Copies its volume, or stops at once and returns to the last copy. */
+    void snapshotOrRollBack() {
+        if (volumeSnapshot == null) {
+            volumeSnapshot = new Disk(durable, durableHardState, snapshotIndex);
+            return;
+        }
+        crash(null);
+        use(volumeSnapshot);
+        volumeSnapshot = null;
+        forgetful = true;
+        rolledBack = true;
+    }
+
+    /** Stops at once, and finds up to so many of its last entries corrupt. Only its snapshot is spared. */
+    void truncate(int entries) {
+        crash(null);
+        long uncovered = durable.entries().stream()
+                .filter(entry -> entry.firstIndex() > snapshotIndex)
+                .count();
+        use(new Disk(durable.withoutLast((int) Math.min(entries, uncovered)), durableHardState, snapshotIndex));
+        forgetful = true;
+    }
+
+    /** Continues with an empty log, as a broker does after a verdict. The journal keeps the term. */
+    private void rereplicate() {
+        crash(null);
+        use(new Disk(LogImage.empty(Configuration.NONE), durableHardState, 0));
+        forgetful = true;
+        start();
+        cluster.ids().without(id).forEach(other -> {
+            cluster.down(other, id);
+            cluster.up(other, id);
+            cluster.up(id, other);
+        });
+    }
+
+    /** Becomes the only voter, and waits until that is committed, as the operator's command does. Returns false if the core refuses. */
+    boolean force(int term) {
+        tellTime();
+        if (core.forceSoleVoter(term) != null) {
+            return false;
+        }
+        cluster.checker().onRecovery(this, term);
+        outdated = false;
+        drain();
+        while (canPersist()) {
+            persist();
+        }
+        while (canFinishSync() || canStartSync()) {
+            if (canStartSync()) {
+                startSync();
+            }
+            finishSync();
+        }
+        return true;
+    }
+
     private void use(Disk disk) {
         lost.add(durable);
+        rolledBack = false;
         life++;
         incomplete = false;
         durable = disk.log();
@@ -215,6 +281,7 @@ final class SimNode {
     private void keep(HardState state) {
         durableHardState = state;
         forgetful = state.isForgetful();
+        rolledBack &= forgetful;
         outdated &= !forgetful;
     }
 
@@ -393,7 +460,20 @@ final class SimNode {
 
     void step(int from, RaftMessage message) {
         tellTime();
-        core.step(from, message);
+        LogChecks checks = core.checks();
+        if (checks.refuses(message.term())) {
+            return;
+        }
+        cluster.checker().onConflict(this, checks.conflictWith(message));
+        Verdict verdict = checks.checkMessage(from, message, KindOfLog.PLAIN);
+        if (verdict == null && message instanceof AppendRequest request) {
+            verdict = checks.checkEntries(request, KindOfLog.PLAIN);
+        }
+        if (verdict == null) {
+            core.step(from, message);
+        } else if (verdict.action() != Trust.Action.REFUSE) {
+            rereplicate();
+        }
         drain();
     }
 
