@@ -40,6 +40,7 @@ fails topic create --no-such-option
 fails topic describe missing --json
 printf 'a:1\nb:2\nc:3\n' | works produce orders --key-separator : --partition 0 --header from=script
 works consume orders --group billing --from-beginning --max-messages 3 --json
+echo 4 | works produce orders --key d --value-type int64 --partition 1
 works topic alter orders --config retention.ms=60d
 
 echo '{"type": "record", "name": "Payment", "fields": [{"name": "id", "type": "int"}]}' >payment.avsc
@@ -64,6 +65,9 @@ works group seek billing --to-start --json
 works group describe billing --json
 works group explain billing --json
 works group list --lag --json
+works group export billing
+flotilla group export billing >billing.csv
+works group seek billing --from-file billing.csv --json
 works group seek billing --to-end --json
 
 await '' mirror verify old --source "$SOURCE"
@@ -91,6 +95,7 @@ fails apply cluster.yaml --check --json
 works apply cluster.yaml --yes --json
 
 works topic trim orders --partition 0 --before-offset 1 --json
+works group delete-offsets workers --topic orders
 works group delete billing
 works schema delete payments-value
 works topic delete orders

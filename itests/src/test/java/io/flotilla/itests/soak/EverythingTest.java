@@ -31,7 +31,7 @@ final class EverythingTest {
         ProcessClock.assumeWorks();
         SeaweedFs.assumeInstalled();
         assumeTrue(Command.of("kcat", "-V").works(), "kcat is not installed");
-        Release previous = Release.build(Release.LAST_COMMIT);
+        Release previous = Release.last();
         Path directory = TestDirectory.empty("everything");
         System.out.println("Follow the run in " + directory.resolve(Journal.FILE));
 

@@ -36,6 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** One broker loses its disk, and returns with the same properties, its cluster id included. A directory is the object store. */
 @Tag("ci")
 final class ClusterRestoreTest {
+    /** Partition 0 of the tiered topic in the buckets of formats 3 and 4. */
+    static final String[] HISTORY = Clients.numbered("history ".repeat(1000), 11);
+
     private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk";
 
     private final RegistryAt registry = new RegistryAt(FreePorts.one());
@@ -102,12 +105,14 @@ final class ClusterRestoreTest {
         cli.out("topic create scratch --partitions 3 --config retention.ms=5000");
         cli.out("quota create --user ann producer_byte_rate=1048576");
         cli.out("cluster config set remote.storage.delete.delay.ms=3600000");
-        createJobs();
+        createJobs(new Clients(cluster.bootstrap()));
     }
 
-    private void createJobs() throws Exception {
-        cli.out("topic create jobs --partitions 2 --config backup.enable=true");
-        new Clients(cluster.bootstrap()).produce(new TopicPartition("jobs", 0), "a", "b", "c");
+    /** A fixture holds these too, so change nothing that it would contradict. */
+    static void createJobs(Clients clients) throws Exception {
+        Cli cli = new Cli(clients);
+        cli.out("topic create jobs --partitions 2 --config backup.enable=true --config retention.ms=-1");
+        clients.produce(new TopicPartition("jobs", 0), "a", "b", "c");
         cli.out("group seek billing --create consumer --topic jobs --partition 0 --to-offset 1");
         cli.out("group seek workers --create share --topic jobs --partition 0 --to-offset 2");
         Backup.await(cli);
@@ -246,7 +251,7 @@ final class ClusterRestoreTest {
     @Test
     @Tag("full")
     void theBucketOfTheLastReleaseRestoresWhole() throws Exception {
-        fill(Release.build(Release.LAST_COMMIT));
+        fill(Release.last());
         TieredTopic history = new TieredTopic();
         history.create(cluster);
         history.write(cluster, 0, 4 * TieredTopic.LOCAL_BYTES);
@@ -283,42 +288,26 @@ final class ClusterRestoreTest {
     @Test
     @Tag("full")
     void theBucketOfTheFirstReleaseWithBackupsRestoresWhole() throws Exception {
-        start(Release.build(Release.FOURTH_COMMIT), Map.of("share.coordinator.state.topic.num.partitions", "2"));
-        createJobs();
-        loseDisk();
+        FixtureFolder.unzip("format-5-bucket", store);
+        start();
 
         assertThat(cli.run("cluster restore --yes").orFail().errors()).contains("groups may skip input");
         assertJobsResume();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {Release.SECOND_COMMIT, Release.THIRD_COMMIT})
+    @ParameterizedTest(name = "format version {0}")
+    @ValueSource(ints = {3, 4})
     @Tag("full")
-    void theBucketOfAnOlderReleaseRestoresWithAWarning(String commit) throws Exception {
-        TieredTopic topic = new TieredTopic();
-        start(Release.build(commit), Map.of());
-        topic.create(cluster);
-        topic.write(cluster, 0, 100_000);
-        cli.out("group seek billing --create consumer --topic history --partition 0 --to-offset 7");
-        Map<String, String> properties = Map.of(
-                "remote.log.storage.system.enable",
-                "true",
-                "remote.storage.url",
-                "file://" + store,
-                "schema.registry.listener",
-                registry.address());
-        try (ProcessCluster fresh = ProcessCluster.start(1, store.resolveSibling("fresh"), properties)) {
-            topic.awaitSaved(cluster, fresh, "");
-            cluster.kill(1);
+    void theBucketOfAnOlderReleaseRestoresWithAWarning(int formatVersion) throws Exception {
+        FixtureFolder.unzip("format-" + formatVersion + "-bucket", store);
+        start();
 
-            assertThat(TieredTopic.cli(fresh)
-                            .run("cluster restore --yes")
-                            .orFail()
-                            .errors())
-                    .contains("saved no schemas", "flotilla schema import");
-            assertThat(TieredTopic.cli(fresh).out("topic restore --all")).contains("Already restored", "1 group");
-            topic.assertReadByJava(fresh);
-            assertThat(register("history-value", "New")).isGreaterThan(100_000_000);
-        }
+        assertThat(cli.run("cluster restore --yes").orFail().errors())
+                .contains("saved no schemas", "flotilla schema import");
+        assertThat(cli.out("topic restore --all")).contains("Already restored", "1 group");
+        assertThat(Clients.values(new Clients(cluster.bootstrap()).consumeAll("history")))
+                .containsExactly(HISTORY);
+        assertThat(cli.out("group export billing").lines()).containsExactly("history,0,7");
+        assertThat(register("history-value", "New")).isGreaterThan(100_000_000);
     }
 }

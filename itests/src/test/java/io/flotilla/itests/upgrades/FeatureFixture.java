@@ -2,6 +2,7 @@ package io.flotilla.itests.upgrades;
 
 import static io.flotilla.itests.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Clients;
@@ -33,12 +34,14 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /**
  * What data directories hold from format version 3 on, beside the {@link Fixture}: transactions, a user, an ACL, a quota, a consumer
@@ -54,15 +57,23 @@ final class FeatureFixture {
     private static final TopicPartition TIERED = new TopicPartition("feature-tiered", 0);
     private static final String[] JOBS = Clients.numbered("job ", 5);
     private static final String[] HISTORY = Clients.numbered("history ".repeat(100), 100);
+    private static final String BROKER_SECRET = "only-for-this-fixture";
+    private static final String PASSWORD = "secret";
     private static final ClientQuotaEntity ALICE = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "alice"));
     private static final AclBinding ACL = new AclBinding(
             new ResourcePattern(ResourceType.TOPIC, TOPIC_PREFIX, PatternType.PREFIXED),
             new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW));
 
     private final Clients clients;
+    private final short replicas;
 
     FeatureFixture(Clients clients) {
+        this(clients, 1);
+    }
+
+    FeatureFixture(Clients clients, int replicas) {
         this.clients = clients;
+        this.replicas = (short) replicas;
     }
 
     /** The broker properties for a fixture in {@code data}. Its object store lies there too, so that one zip file holds both. */
@@ -73,10 +84,30 @@ final class FeatureFixture {
         properties.put("share.coordinator.state.topic.num.partitions", "1");
         properties.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         properties.put("super.users", "User:ANONYMOUS");
-        properties.put("inter.broker.secret", "only-for-this-fixture");
+        properties.put("inter.broker.secret", BROKER_SECRET);
         properties.put("remote.log.storage.system.enable", "true");
         properties.put("remote.storage.url", "file://" + Files.createDirectories(data.resolve("bucket")));
         return properties;
+    }
+
+    /** The broker properties that add a listener for logins to a test broker's own. */
+    static Map<String, String> listeners(int port, String loginAddress) {
+        return Map.of(
+                "listeners",
+                "PLAINTEXT://127.0.0.1:" + port + ",SASL_PLAINTEXT://" + loginAddress,
+                "inter.broker.secret",
+                BROKER_SECRET);
+    }
+
+    /** The client properties with which alice logs in there. */
+    static Map<String, Object> login(String password) {
+        return Map.of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-512",
+                "sasl.jaas.config",
+                ScramLoginModule.class.getName() + " required username=\"alice\" password=\"" + password + "\";");
     }
 
     void write() throws Exception {
@@ -97,7 +128,7 @@ final class FeatureFixture {
                             topic(LEDGER, rolled), topic(RECEIPTS, kept), topic(QUEUE, kept), topic(TIERED, tiered)))
                     .all());
             ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
-            get(admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion("alice", scram, "secret")))
+            get(admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion("alice", scram, PASSWORD)))
                     .all());
             get(admin.createAcls(List.of(ACL)).all());
             ClientQuotaAlteration.Op rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1024.0);
@@ -114,8 +145,8 @@ final class FeatureFixture {
         writeGroups();
     }
 
-    private static NewTopic topic(TopicPartition partition, Map<String, String> settings) {
-        return new NewTopic(partition.topic(), 1, (short) 1).configs(settings);
+    private NewTopic topic(TopicPartition partition, Map<String, String> settings) {
+        return new NewTopic(partition.topic(), 1, replicas).configs(settings);
     }
 
     private void writeTransactions() throws Exception {
@@ -188,6 +219,14 @@ final class FeatureFixture {
         Clients committed = new Clients(clients.bootstrap(), Map.of("isolation.level", "read_committed"));
         assertThat(Clients.values(committed.consumeAll(LEDGER.topic()))).containsExactly("committed");
         assertThat(Clients.values(clients.consumeAll(TIERED.topic()))).containsExactly(HISTORY);
+    }
+
+    /** Fails unless alice's password is valid, and her ACL lets her read but not write. */
+    static void assertAliceOnlyReads(String loginAddress) {
+        Clients alice = new Clients(loginAddress, login(PASSWORD));
+        assertThat(Clients.values(alice.consumeAll(QUEUE.topic()))).containsExactly(JOBS);
+        assertThatThrownBy(() -> alice.plus("enable.idempotence", false).produce(QUEUE, "forbidden"))
+                .hasCauseInstanceOf(TopicAuthorizationException.class);
     }
 
     private static long localStart(Admin admin) throws Exception {

@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What the checked-in data directories hold: how a client writes it to broker 1, and how it reads all of it back. Old fixtures
+ * What the checked-in data directories hold: how a client writes it, and how it reads all of it back. Old fixtures
  * stay as they are, so change nothing here that they would contradict.
  */
 final class Fixture {
@@ -57,9 +57,15 @@ final class Fixture {
     private static final Map<String, String> CLUSTER_SETTINGS = Map.of("message.max.bytes", "500000");
 
     private final Clients clients;
+    private final short replicas;
 
     Fixture(Clients clients) {
+        this(clients, 1);
+    }
+
+    Fixture(Clients clients, int replicas) {
         this.clients = clients;
+        this.replicas = (short) replicas;
     }
 
     private static Map<String, Map<String, String>> topics() {
@@ -89,8 +95,8 @@ final class Fixture {
     /** Writes the topics, the settings, and the first half of the records. */
     void writeFirstHalf() throws Exception {
         try (Admin admin = clients.admin()) {
-            List<NewTopic> topics = new ArrayList<>(List.of(new NewTopic("deleted", 1, (short) 1)));
-            topics().forEach((name, settings) -> topics.add(new NewTopic(name, 1, (short) 1).configs(settings)));
+            List<NewTopic> topics = new ArrayList<>(List.of(new NewTopic("deleted", 1, replicas)));
+            topics().forEach((name, settings) -> topics.add(new NewTopic(name, 1, replicas).configs(settings)));
             get(admin.createTopics(topics).all());
             get(admin.deleteTopics(List.of("deleted")).all());
             get(admin.createPartitions(Map.of(TRIMMED, NewPartitions.increaseTo(2)))

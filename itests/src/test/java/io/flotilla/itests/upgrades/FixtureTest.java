@@ -17,9 +17,7 @@ import io.flotilla.log.inspect.Verifier;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Losses;
-import io.flotilla.testing.FixtureFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,10 +165,6 @@ final class FixtureTest {
     }
 
     static void unzip(int formatVersion, Path directory) throws IOException {
-        for (var stored : FixtureFiles.read("format-" + formatVersion).entrySet()) {
-            Path file = directory.resolve(stored.getKey());
-            Files.createDirectories(file.getParent());
-            Files.write(file, stored.getValue());
-        }
+        FixtureFolder.unzip("format-" + formatVersion, directory);
     }
 }

@@ -12,10 +12,8 @@ import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.testing.FixtureFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -70,7 +68,7 @@ final class FixtureWriter {
         BackupFixture.assertMarkStored(cluster.data(1));
         // Megabytes of random bytes, which nothing reads.
         Files.deleteIfExists(cluster.data(1).resolve(".ballast"));
-        FixtureFiles.write(System.getProperty("flotilla.fixture"), contents(cluster.data(1)));
+        FixtureFiles.write(System.getProperty("flotilla.fixture"), FixtureFolder.contents(cluster.data(1)));
     }
 
     private void writeFirstHalf(SaslBroker source) throws Exception {
@@ -119,15 +117,5 @@ final class FixtureWriter {
 
     private void stop() throws InterruptedException {
         assertThat(cluster.stop(1)).isZero();
-    }
-
-    private static Map<String, byte[]> contents(Path directory) throws IOException {
-        Map<String, byte[]> contents = new HashMap<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                contents.put(directory.relativize(file).toString(), Files.readAllBytes(file));
-            }
-        }
-        return contents;
     }
 }

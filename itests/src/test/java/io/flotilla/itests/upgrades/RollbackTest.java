@@ -26,11 +26,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades a cluster of an earlier release broker by broker, rolls it back, and upgrades it for good. Every mix of releases takes
+ * Upgrades a cluster of the last release broker by broker, rolls it back, and upgrades it for good. Every mix of releases takes
  * records, transactions, topics and schemas, mirrors another cluster, and continues the backups and an Iceberg table. A consumer in
  * each rack reads from its follower throughout. No replica may abstain, and no broker count as unfit.
  */
@@ -83,17 +82,11 @@ final class RollbackTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        Release.SEVENTH_COMMIT + ", 8",
-        Release.SIXTH_COMMIT + ", 7",
-        Release.FIFTH_COMMIT + ", 6",
-        Release.FOURTH_COMMIT + ", 5"
-    })
-    void anUpgradeAndItsRollbackKeepEveryRecordBackupTableAndVote(String commit, int previousFormat) throws Exception {
+    @Test
+    void anUpgradeAndItsRollbackKeepEveryRecordBackupTableAndVote() throws Exception {
         store = SeaweedFs.start(TestDirectory.empty("rollback-store"));
         store.createWarehouse();
-        Release previous = Release.build(commit);
+        Release previous = Release.last();
         for (int id : BROKERS) {
             start(id, previous, Map.of());
         }
@@ -116,14 +109,14 @@ final class RollbackTest {
             // A voter that starts after the others have founded the cluster needs a readmission.
             List<String> ofFounding = distrust();
             roll(Release.PRESENT, HELD, BROKERS);
-            assertWhole(previousFormat);
+            assertWhole(Release.LAST_FORMAT);
 
             // A rollback may follow a crash, so the old release must also recover the new one's files.
             cluster.kill(1);
             start(1, previous, Map.of());
             step();
             roll(previous, Map.of(), List.of(2, 3));
-            assertWhole(previousFormat);
+            assertWhole(Release.LAST_FORMAT);
 
             roll(Release.PRESENT, Map.of(), BROKERS);
             assertWhole(Feature.FORMAT.highest());

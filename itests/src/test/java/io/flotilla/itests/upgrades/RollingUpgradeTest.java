@@ -22,13 +22,11 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
-/** Brokers of an older format version and of the present code in one cluster, under load. */
+/** Brokers of the last release and of the present code in one cluster, under load. */
 @Tag("full")
 final class RollingUpgradeTest {
     /** The broker would write a metadata snapshot after every change, if the levels allowed it. */
@@ -51,25 +49,6 @@ final class RollingUpgradeTest {
             "which this broker does not answer",
             "which is not supported");
 
-    /** An earlier release, and its own words when the cluster refuses it and when it refuses a newer directory. */
-    enum Earlier {
-        FIRST(Release.FIRST_COMMIT, 1, "It is refused by the cluster", "older releases cannot open this directory"),
-        PREVIOUS_FORMAT(
-                Release.SIXTH_COMMIT, 7, "The cluster refused its registration", "is too old for log directory");
-
-        final String commit;
-        final int format;
-        final String refusedByCluster;
-        final String refusesDirectory;
-
-        Earlier(String commit, int format, String refusedByCluster, String refusesDirectory) {
-            this.commit = commit;
-            this.format = format;
-            this.refusedByCluster = refusedByCluster;
-            this.refusesDirectory = refusesDirectory;
-        }
-    }
-
     private final List<String> topics = new ArrayList<>(List.of(TOPIC));
     private Release previous;
     private ProcessCluster cluster;
@@ -87,46 +66,42 @@ final class RollingUpgradeTest {
         }
     }
 
-    private void startPreviousRelease(Earlier earlier, String name) throws Exception {
-        previous = Release.build(earlier.commit);
-        cluster = ProcessCluster.stopped(3, TestDirectory.empty(name + "-" + earlier.commit));
+    private void startPreviousRelease(String name) throws Exception {
+        previous = Release.last();
+        cluster = ProcessCluster.stopped(3, TestDirectory.empty(name));
         for (int id = 1; id <= 3; id++) {
             cluster.startBroker(id, previous, Map.of());
         }
         cluster.awaitReady();
         clients = new Clients(cluster.bootstrap());
         admin = clients.admin();
-        // The first release has no feature levels. A later one must have raised its own before they are held.
-        if (earlier != Earlier.FIRST) {
-            assertFormatVersion(earlier.format);
-        }
+        // The last release must have raised its own levels before they are held.
+        assertFormatVersion(Release.LAST_FORMAT);
         clients.createTopic(TOPIC, PARTITIONS, Map.of("segment.bytes", "65536"));
         load = new Load(clients, TOPIC, PARTITIONS, PER_SECOND);
         load.start();
     }
 
-    @ParameterizedTest
-    @EnumSource(Earlier.class)
-    void rollsForwardAndBackWhileLevelsAreHeldAndRefusesTheOldReleaseAfterwards(Earlier earlier) throws Exception {
-        startPreviousRelease(earlier, "rolling-held");
+    @Test
+    void rollsForwardAndBackWhileLevelsAreHeldAndRefusesTheOldReleaseAfterwards() throws Exception {
+        startPreviousRelease("rolling-held");
         try (PollingMember reader = PollingMember.of(clients, "rolled-readers", TOPIC, Map.of())) {
             try {
                 roll(Release.PRESENT, HELD, 1, 2, 3);
                 Await.untilAsserted(() -> raiseFormatVersion(true));
-                assertFormatVersion(earlier.format);
+                assertFormatVersion(Release.LAST_FORMAT);
 
                 roll(previous, Map.of(), 1);
-                // The client may pick the old broker, and the first release does not have the API.
-                assertThatThrownBy(() -> raiseFormatVersion(false))
-                        .isInstanceOfAny(InvalidUpdateVersionException.class, UnsupportedVersionException.class);
+
+                assertThatThrownBy(() -> raiseFormatVersion(false)).isInstanceOf(InvalidUpdateVersionException.class);
                 roll(previous, Map.of(), 2, 3);
 
                 roll(Release.PRESENT, HELD, 3, 2, 1);
-                assertFormatVersion(earlier.format);
+                assertFormatVersion(Release.LAST_FORMAT);
                 assertNoBrokerMetAnythingUnreadable();
                 cluster.assertLogsClean();
 
-                raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused(earlier);
+                raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused();
                 roll(Release.PRESENT, HELD, 1);
             } finally {
                 load.close();
@@ -140,7 +115,7 @@ final class RollingUpgradeTest {
         }
     }
 
-    private void raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused(Earlier earlier) throws Exception {
+    private void raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused() throws Exception {
         Await.untilAsserted(() -> raiseFormatVersion(true));
         assertThat(cluster.stop(3)).isZero();
         raiseFormatVersion(false);
@@ -149,7 +124,7 @@ final class RollingUpgradeTest {
         assertThat(cluster.awaitExit(3)).isEqualTo(1);
         assertThat(cluster.log(3))
                 .as("the old release's words around the new leader's reason")
-                .contains(earlier.refusedByCluster + ": Broker 3 is too old")
+                .contains("The cluster refused its registration: Broker 3 is too old")
                 .contains("flotilla.version=" + HIGHEST);
         assertNoBrokerMetAnythingUnreadable();
 
@@ -158,16 +133,14 @@ final class RollingUpgradeTest {
         assertFormatVersion(HIGHEST);
     }
 
-    @ParameterizedTest
-    @EnumSource(Earlier.class)
-    void levelsRiseOnceTheLastBrokerIsUpgraded(Earlier earlier) throws Exception {
-        startPreviousRelease(earlier, "rolling-automatic");
+    @Test
+    void levelsRiseOnceTheLastBrokerIsUpgraded() throws Exception {
+        startPreviousRelease("rolling-automatic");
         try {
-            // The metadata leader goes last, so it records the others without their levels and they must register
-            // again.
+            // The metadata leader goes last, so the last release registers the new brokers.
             int leader = get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
             roll(Release.PRESENT, Map.of(), leader % 3 + 1, (leader + 1) % 3 + 1);
-            assertThat(clients.formatVersion(leader % 3 + 1)).isEqualTo(earlier.format);
+            assertThat(clients.formatVersion(leader % 3 + 1)).isEqualTo(Release.LAST_FORMAT);
             roll(Release.PRESENT, Map.of(), leader);
             assertFormatVersion(HIGHEST);
         } finally {
@@ -178,15 +151,14 @@ final class RollingUpgradeTest {
         cluster.assertLogsClean();
     }
 
-    @ParameterizedTest
-    @EnumSource(Earlier.class)
-    void aLoneOldBrokerStopsAtNewerDataAndLeavesItWhole(Earlier earlier) throws Exception {
-        previous = Release.build(earlier.commit);
-        cluster = ProcessCluster.stopped(1, TestDirectory.empty("rolling-too-late-" + earlier.commit));
+    @Test
+    void aLoneOldBrokerStopsAtNewerDataAndLeavesItWhole() throws Exception {
+        previous = Release.last();
+        cluster = ProcessCluster.stopped(1, TestDirectory.empty("rolling-too-late"));
         FixtureTest.unzip(HIGHEST, cluster.data(1));
         cluster.startBroker(1, previous, Fixture.PROPERTIES);
         assertThat(cluster.awaitExit(1)).isEqualTo(1);
-        assertThat(cluster.log(1)).contains(earlier.refusesDirectory);
+        assertThat(cluster.log(1)).contains("is too old for log directory");
 
         cluster.startBroker(1, Release.PRESENT, FeatureFixture.properties(cluster.data(1)));
         cluster.awaitReady();

@@ -48,7 +48,7 @@ final class ScriptCompatibilityTest {
     static void prepare() throws IOException {
         assumeTrue(Command.of("script", "--version").works(), "util-linux's script is not installed");
         present = install(Distribution.directory(), "present");
-        last = install(Release.distribution(Release.LAST_COMMIT), "last");
+        last = install(Release.lastDistribution(), "last");
         source = ProcessCluster.start(1, TestDirectory.empty("script-source"), Map.of());
         Cli cli = new Cli(source.bootstrap(), "a\nb\n");
         cli.out("topic create copied --partitions 1");

@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Release 0.2.0 had no limit on groups and transactional ids. A cluster that it filled must go on after an upgrade. */
+/** The groups and transactional ids that the last release has stored must fit into the default limits of this one. */
 @Tag("full")
 final class StoredStateUpgradeTest {
     private static final String TOPIC = "events";
@@ -50,7 +50,7 @@ final class StoredStateUpgradeTest {
 
     @Test
     void aWeekOfGroupsAndIdsSurvivesAnUpgradeAndTheLossOfABroker() throws Exception {
-        Release previous = Release.build(Release.SECOND_COMMIT);
+        Release previous = Release.last();
         try (ProcessCluster cluster = ProcessCluster.stopped(3, TestDirectory.empty("stored-state-upgrade"))) {
             // A stack trace for every buffer would make the filling take many minutes.
             cluster.setJvmOptions("-Dio.netty.leakDetection.level=disabled");

@@ -21,7 +21,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * A team has used up its rule's total of partitions, and rejects every job into a dead-letter topic under its own prefix. Each job must get
- * a letter, and no metadata leader may grant the team another topic. Needs format version 7.
+ * a letter, and no metadata leader may grant the team another topic.
  */
 public final class TeamLoad implements Load {
     private static final String RULES = "[{\"match\":\"app-team-.*\",\"total-partitions\":2}]";
