@@ -22,6 +22,7 @@ import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.lifecycle.ClusterAssignments;
 import io.flotilla.broker.lifecycle.DirectoryCounters;
 import io.flotilla.broker.lifecycle.LogDirectories;
+import io.flotilla.broker.lifecycle.OfflineUpgradeGuard;
 import io.flotilla.broker.lifecycle.ReplicaOpener;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.RollbackWatch;
@@ -125,6 +126,7 @@ public final class BrokerParts {
     public static BrokerParts open(BrokerConfig config, Environment machine, Metrics metrics, Rules rules)
             throws IOException {
         refuseWrongFirstStart(config, machine.files());
+        OfflineUpgradeGuard.check(config, machine.files());
         ClusterClock clock = new ClusterClock(
                 machine.clock(), config.nodeId(), config.voters().keySet());
         Environment environment = machine.withClock(clock);

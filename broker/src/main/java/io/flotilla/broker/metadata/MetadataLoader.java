@@ -91,6 +91,11 @@ public final class MetadataLoader {
         });
     }
 
+    /** Whether the state reflects every record that this loader has taken. After a gap it does not, until the next snapshot. */
+    public boolean isComplete() {
+        return state.offset == takenOffset;
+    }
+
     /** Whether the state lacks records that this loader has taken. */
     public boolean hasSteps() {
         return reader != null;

@@ -17,9 +17,11 @@ import io.flotilla.log.inspect.Verifier;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Losses;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -51,9 +53,13 @@ final class FixtureTest {
             if (formatVersion >= 9) {
                 assertFormat9Stored(cluster.data(1));
             }
-            Map<String, String> properties = formatVersion >= FeatureFixture.SINCE_FORMAT
-                    ? FeatureFixture.properties(cluster.data(1))
-                    : Fixture.PROPERTIES;
+            Map<String, String> properties = new HashMap<>(
+                    formatVersion >= FeatureFixture.SINCE_FORMAT
+                            ? FeatureFixture.properties(cluster.data(1))
+                            : Fixture.PROPERTIES);
+            if (formatVersion < FormatGate.FLOOR) {
+                properties.put("offline.upgrade.format", String.valueOf(FormatGate.FLOOR));
+            }
             SchemaFixture schemas = new SchemaFixture();
             if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
                 properties.putAll(schemas.properties());

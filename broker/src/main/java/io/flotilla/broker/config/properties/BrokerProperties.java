@@ -120,6 +120,13 @@ public final class BrokerProperties {
                             + " has `false`, only `kafka-features upgrade` raises them, and until then the cluster can go back"
                             + " to the previous release.");
 
+    public static final Property<Integer> OFFLINE_UPGRADE_FORMAT = OPERATION
+            .integer("offline.upgrade.format")
+            .range(1, Integer.MAX_VALUE)
+            .doc("`8` confirms that no broker below format version 8 still runs, so this broker may"
+                    + " [migrate older data](../operate/upgrades.md#upgrade-an-older-cluster) to that version. It confirms no"
+                    + " other version, so it is harmless to leave it set.");
+
     // Data directories and threads
 
     private static final Section DIRECTORIES = new Section();

@@ -10,6 +10,7 @@ import io.flotilla.console.ConsoleSettings;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.fs.Permissions;
 import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.HostPort;
 import java.io.File;
 import java.io.IOException;
@@ -263,12 +264,18 @@ public final class LocalBroker {
      *
      * @param script bin/flotilla, which knows how a broker's JVM is run
      * @param heap for the JVM, as {@code 512m}; null for FLOTILLA_HEAP, or else 512m
+     * @param allWereStopped whether no broker of the cluster was running, so that this one may migrate an old release's data
      */
-    Process spawn(Path script, String heap) throws IOException {
+    Process spawn(Path script, String heap, boolean allWereStopped) throws IOException {
         Permissions.closeToOthers(dir);
         Relocation.remember(this);
         ProcessBuilder builder = new ProcessBuilder(
                 OwnSession.program(), script.toString(), START, properties().toString());
+        if (allWereStopped) {
+            builder.command()
+                    .addAll(List.of(
+                            "--override", BrokerProperties.OFFLINE_UPGRADE_FORMAT.name() + "=" + FormatGate.FLOOR));
+        }
         builder.environment().put("FLOTILLA_NO_BUILD", "1");
         if (heap != null) {
             builder.environment().put("FLOTILLA_HEAP", heap);

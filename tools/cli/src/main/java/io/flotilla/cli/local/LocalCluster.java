@@ -284,7 +284,7 @@ public final class LocalCluster {
         down.forEach(LocalBroker::requirePorts);
         Map<LocalBroker, Process> spawned = new LinkedHashMap<>();
         for (LocalBroker broker : down) {
-            spawned.put(broker, broker.spawn(script, heap));
+            spawned.put(broker, broker.spawn(script, heap, down.equals(brokers)));
         }
         List<LocalBroker> waiting = new ArrayList<>(brokers);
         boolean done = await(timeoutMs, () -> {

@@ -207,7 +207,7 @@ class LocalClusterTest {
         ProcessHandle first = broker.process().orElseThrow();
 
         // As by a second start that has looked before the first one had begun.
-        Process second = broker.spawn(script, null);
+        Process second = broker.spawn(script, null, false);
         assertThat(second.waitFor(TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();
 
         assertThat(broker.process()).contains(first);
