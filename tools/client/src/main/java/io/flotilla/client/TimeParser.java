@@ -7,15 +7,15 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.Month;
-import java.util.Arrays;
-import java.util.List;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads a point in time as people type it, and as Flotilla and common logs print it. One without a zone is in the clock's. */
@@ -32,29 +32,36 @@ public record TimeParser(Clock clock) {
     private static final Pattern EPOCH_MILLIS = Pattern.compile("\\d{12,14}");
 
     private static final String WEEKDAY = "(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? )?";
-    private static final String YEAR = "(?<year>\\d{4})";
-    private static final String MONTH = "(?<month>[A-Z]{3,9})";
-    private static final String DAY = "(?<day>\\d\\d?)";
-    private static final String TIME =
-            "(?<hour>\\d\\d?):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{0,9}))?)?"
-                    + "(?: ?(?<half>[AP]M)\\b)?";
-    private static final String ZONE = "(?: ?(?<zone>[A-Z+\\[-].*))?";
-    private static final String AFTER_DATE = "(?:(?:[T:]|,? (?:@ |at )?)" + TIME + "|(?= [A-Z])|$)" + ZONE;
+    private static final String CLOCK = "\\d\\d?:\\d\\d(?::\\d\\d(?:[.,]\\d*)?)?(?: ?[AP]M\\b)?";
 
-    /** Each has all the named groups. */
-    private static final List<Pattern> LAYOUTS = Stream.of(
-                    WEEKDAY + YEAR + "[-/](?<month>\\d\\d?)[-/]" + DAY + AFTER_DATE, // ISO 8601, log4j, Go, systemd
-                    WEEKDAY + DAY + "[ /-]" + MONTH + "[ /-]" + YEAR + AFTER_DATE, // RFC 1123, access logs, Tomcat
-                    WEEKDAY + MONTH + " " + DAY + ",? " + YEAR + AFTER_DATE, // JavaScript, Kibana
-                    WEEKDAY + MONTH + " " + DAY + " " + TIME + " " + YEAR + ZONE, // Apache's error log, git
-                    WEEKDAY + MONTH + " " + DAY + " " + TIME + ZONE + " " + YEAR, // date
-                    WEEKDAY + DAY + " " + MONTH + " " + TIME + ZONE + " " + YEAR) // date in Britain
-            .map(layout -> Pattern.compile(layout, Pattern.CASE_INSENSITIVE))
-            .toList();
+    /** Splits a timestamp. Git writes the year between the time and the zone, and {@code date} writes it last. */
+    private static final Pattern PARTS = Pattern.compile(
+            WEEKDAY + "(?<date>.+?)(?:(?:[T:]|,? (?:@ |at )?)(?<time>" + CLOCK
+                    + ")|(?<=\\d{4}|[-/]\\d\\d?)(?= [A-Z])|$)"
+                    + "(?<year> \\d{4})?(?: ?(?<zone>[A-Z+\\[-].*?))?(?<lastYear> \\d{4})?",
+            Pattern.CASE_INSENSITIVE);
+
+    private static final DateTimeFormatter DATE = strict(new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .appendPattern("[uuuu-M-d][uuuu/M/d]") // ISO 8601, log4j, Go, systemd
+            .appendPattern("[d MMMM uuuu][d MMM uuuu][d/MMM/uuuu][d-MMM-uuuu]") // RFC 1123, access logs, Tomcat
+            .appendPattern("[MMMM d[,] uuuu][MMM d[,] uuuu]")); // JavaScript, Kibana, git, date
+
+    private static final DateTimeFormatter SECONDS = new DateTimeFormatterBuilder()
+            .appendPattern(":ss")
+            .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+            .toFormatter(Locale.US);
+    private static final DateTimeFormatter TIME = strict(new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .appendPattern("[h:mm")
+            .appendOptional(SECONDS)
+            .appendPattern("[ ]a][H:mm")
+            .appendOptional(SECONDS)
+            .appendPattern("]"));
 
     private static final Pattern YEAR_LAST = Pattern.compile("\\d\\d?[./-]\\d\\d?[./-]\\d\\d");
     private static final Pattern PARTIAL =
-            Pattern.compile(WEEKDAY + "(?:" + MONTH + " " + DAY + " )?" + TIME, Pattern.CASE_INSENSITIVE);
+            Pattern.compile(WEEKDAY + "(?:[A-Z]{3,9} \\d\\d? )?" + CLOCK, Pattern.CASE_INSENSITIVE);
 
     /** Throws {@link IllegalArgumentException}, with what to write instead, for a text that is no time or could mean several. */
     public Instant parse(String text) {
@@ -69,19 +76,20 @@ public record TimeParser(Clock clock) {
         if (EPOCH_MILLIS.matcher(bare).matches()) {
             return Instant.ofEpochMilli(Long.parseLong(bare));
         }
-        for (Pattern layout : LAYOUTS) {
-            Matcher parts = layout.matcher(bare);
-            if (parts.matches()) {
-                return instant(text, parts);
-            }
-        }
         if (YEAR_LAST.matcher(bare).lookingAt()) {
             throw notATime(
                     text, "countries order day and month differently, so write the year first, as in 2026-03-01");
         }
-        throw notATime(
-                text,
-                PARTIAL.matcher(bare).matches() ? "write the whole date, as in 2026-03-01 12:00" : "write " + FORMS);
+        if (PARTIAL.matcher(bare).matches()) {
+            throw notATime(text, "write the whole date, as in 2026-03-01 12:00");
+        }
+        try {
+            return instant(bare);
+        } catch (DateTimeException e) {
+            throw notATime(text, "write " + FORMS);
+        } catch (TimeZones.UnclearException e) {
+            throw notATime(text, String.valueOf(e.getMessage()));
+        }
     }
 
     /** Removes what is copied along: spaces, brackets, quotes, and the console's repetition of the time in UTC. */
@@ -92,45 +100,25 @@ public record TimeParser(Clock clock) {
                 .replaceFirst(" · .*", "");
     }
 
-    private Instant instant(String text, Matcher parts) {
-        try {
-            LocalDateTime local = LocalDate.of(number(parts, "year"), month(parts.group("month")), number(parts, "day"))
-                    .atTime(time(parts));
-            String zone = parts.group("zone");
-            return local.atZone(zone == null ? clock.getZone() : TimeZones.parse(zone, local, clock.getZone()))
-                    .toInstant();
-        } catch (DateTimeException e) {
-            throw notATime(text, "write " + FORMS);
-        } catch (TimeZones.UnclearException e) {
-            throw notATime(text, String.valueOf(e.getMessage()));
+    private Instant instant(String timestamp) throws TimeZones.UnclearException {
+        Matcher parts = PARTS.matcher(timestamp);
+        if (!parts.matches()) {
+            throw new DateTimeException("no timestamp");
         }
+        String date = parts.group("date")
+                + Objects.toString(parts.group("year"), "")
+                + Objects.toString(parts.group("lastYear"), "");
+        String time = Objects.toString(parts.group("time"), "0:00").replace(',', '.');
+        // British English abbreviates September with four letters.
+        LocalDateTime local = LocalDate.parse(date.replaceFirst("(?i)\\bSept\\b", "Sep"), DATE)
+                .atTime(LocalTime.parse(time, TIME));
+        String zone = parts.group("zone");
+        return local.atZone(zone == null ? clock.getZone() : TimeZones.parse(zone, local, clock.getZone()))
+                .toInstant();
     }
 
-    private static Month month(String text) {
-        if (Character.isDigit(text.charAt(0))) {
-            return Month.of(Integer.parseInt(text));
-        }
-        return Arrays.stream(Month.values())
-                .filter(month -> month.name().startsWith(text.toUpperCase(Locale.ROOT)))
-                .findFirst()
-                .orElseThrow(() -> new DateTimeException("no such month"));
-    }
-
-    private static LocalTime time(Matcher parts) {
-        int hour = number(parts, "hour");
-        String half = parts.group("half");
-        if (half != null) {
-            if (hour > 12) {
-                throw new DateTimeException("no such hour");
-            }
-            hour = hour % 12 + (half.equalsIgnoreCase("PM") ? 12 : 0);
-        }
-        String nanos = (Objects.requireNonNullElse(parts.group("fraction"), "") + "000000000").substring(0, 9);
-        return LocalTime.of(hour, number(parts, "minute"), number(parts, "second"), Integer.parseInt(nanos));
-    }
-
-    private static int number(Matcher parts, String group) {
-        return Integer.parseInt(Objects.requireNonNullElse(parts.group(group), "0"));
+    private static DateTimeFormatter strict(DateTimeFormatterBuilder layouts) {
+        return layouts.toFormatter(Locale.US).withResolverStyle(ResolverStyle.STRICT);
     }
 
     private static IllegalArgumentException notATime(String text, String advice) {

@@ -66,6 +66,7 @@ class TimeParserTest {
     @CsvSource(delimiter = '|', textBlock = """
             2026-03-01 12:00:00,3 UTC    | UTC             | 2026-03-01T12:00:00.3Z
             2026-03-01 12:05 AM          | UTC             | 2026-03-01T00:05:00Z
+            1 Sept 2026 UTC              | Asia/Tokyo      | 2026-09-01T00:00:00Z
             2026-03-01 UTC               | Asia/Tokyo      | 2026-03-01T00:00:00Z
             Sun Mar  1 06:00:00 CST 2026 | America/Chicago | 2026-03-01T12:00:00Z
             Sun Mar  1 20:00:00 CST 2026 | Asia/Shanghai   | 2026-03-01T12:00:00Z
@@ -93,6 +94,7 @@ class TimeParserTest {
             Mar  1 12:00:00          | write the whole date
             12:00:00                 | write the whole date
             2026-02-30               | write 2026
+            1 Mar 26                 | write 2026
             2026-03-01 13:00 PM      | write 2026
             2026-03-01 12:00 +25:00  | write 2026
             2026-03-01-05            | write 2026
