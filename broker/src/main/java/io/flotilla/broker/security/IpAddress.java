@@ -1,5 +1,6 @@
 package io.flotilla.broker.security;
 
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,8 @@ public record IpAddress(int bits, long high, long low) {
             return null;
         }
         try {
-            // In brackets, the JDK takes nothing for a name.
+            // In brackets, the JDK takes nothing for a name. Netty would refuse 64:ff9b::10.0.0.1, which an ACL may
+            // name.
             ByteBuffer bytes =
                     ByteBuffer.wrap(InetAddress.getByName("[" + text + "]").getAddress());
             return bytes.remaining() == Integer.BYTES
@@ -40,22 +42,15 @@ public record IpAddress(int bits, long high, long low) {
 
     /** Takes exactly four decimal numbers: the JDK would also take 10.1, and resolve 10.0.0.256 as a name. */
     private static @Nullable IpAddress parseV4(String text) {
-        long address = 0;
-        int at = 0;
-        for (int octets = 1; octets <= Integer.BYTES; octets++) {
-            int start = at;
-            int octet = 0;
-            while (at < text.length() && at - start < 3 && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-                octet = 10 * octet + text.charAt(at++) - '0';
-            }
-            boolean ends = octets == Integer.BYTES ? at == text.length() : text.startsWith(".", at);
-            if (at == start || octet > 0xff || !ends) {
-                return null;
-            }
-            address = address << Byte.SIZE | octet;
-            at++;
+        if (!NetUtil.isValidIpV4Address(text)) {
+            return null;
         }
-        return new IpAddress(V4_BITS, address << V4_BITS, 0);
+        return new IpAddress(
+                V4_BITS,
+                (long) ByteBuffer.wrap(NetUtil.createByteArrayFromIpAddressString(text))
+                                .getInt()
+                        << V4_BITS,
+                0);
     }
 
     public boolean isV4() {

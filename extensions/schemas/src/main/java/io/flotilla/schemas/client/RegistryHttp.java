@@ -11,15 +11,12 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
@@ -90,13 +87,17 @@ public final class RegistryHttp {
     }
 
     private Transport.Reply exchange(HttpRequest request) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
         // A request's own timeout ends with the response's headers.
-        CompletableFuture<HttpResponse<String>> pending = http.sendAsync(request, info -> new BoundedBody());
+        CompletableFuture<HttpResponse<Void>> pending = http.sendAsync(
+                request,
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> chunk.ifPresent(bytes -> add(body, bytes))));
         try {
-            HttpResponse<String> response = pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return new Transport.Reply(response.statusCode(), response.body());
+            int status = pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            return new Transport.Reply(status, body.toString(UTF_8));
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw cause instanceof IOException io ? io : new IOException(cause.getMessage(), cause);
         } catch (TimeoutException e) {
             throw new HttpTimeoutException("timed out");
         } catch (InterruptedException e) {
@@ -120,44 +121,10 @@ public final class RegistryHttp {
         return "sent no usable response: " + e.getMessage();
     }
 
-    private static final class BoundedBody implements HttpResponse.BodySubscriber<String> {
-        private final CompletableFuture<String> body = new CompletableFuture<>();
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        private Flow.@Nullable Subscription subscription;
-
-        @Override
-        public void onSubscribe(Flow.Subscription offered) {
-            subscription = offered;
-            offered.request(Long.MAX_VALUE);
+    private static void add(ByteArrayOutputStream body, byte[] bytes) {
+        if (bytes.length > MAX_RESPONSE_BYTES - body.size()) {
+            throw new IllegalStateException("it exceeds " + (MAX_RESPONSE_BYTES >> 20) + " MiB");
         }
-
-        @Override
-        public void onNext(List<ByteBuffer> buffers) {
-            for (ByteBuffer buffer : buffers) {
-                if (buffer.remaining() > MAX_RESPONSE_BYTES - bytes.size()) {
-                    onError(new IOException("it exceeds " + (MAX_RESPONSE_BYTES >> 20) + " MiB"));
-                    Objects.requireNonNull(subscription).cancel();
-                    return;
-                }
-                byte[] part = new byte[buffer.remaining()];
-                buffer.get(part);
-                bytes.writeBytes(part);
-            }
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            body.completeExceptionally(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            body.complete(bytes.toString(UTF_8));
-        }
-
-        @Override
-        public CompletionStage<String> getBody() {
-            return body;
-        }
+        body.writeBytes(bytes);
     }
 }

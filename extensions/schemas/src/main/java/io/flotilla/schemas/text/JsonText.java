@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -17,7 +18,10 @@ import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.SchemaLimits;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.HexFormat;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads JSON into trees of limited depth, with exact numbers of limited size. Thread-safe. */
 public final class JsonText {
@@ -31,6 +35,11 @@ public final class JsonText {
             .build();
     private static final JsonFactory SCHEMAS =
             DATA.rebuild().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+
+    /** The control characters that JSON does not escape: DEL and C1. */
+    private static final Pattern RAW_CONTROL = Pattern.compile("[\\x7f-\\x9f]");
+
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private JsonText() {}
 
@@ -78,24 +87,13 @@ public final class JsonText {
     /** Appends a JSON string that is safe to print on a terminal. */
     public static void quote(CharSequence text, StringBuilder out) {
         out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"', '\\' -> out.append('\\').append(c);
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (Character.isISOControl(c)) {
-                        out.append("\\u00")
-                                .append(Character.forDigit(c >> 4, 16))
-                                .append(Character.forDigit(c & 15, 16));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
+        JsonStringEncoder json = JsonStringEncoder.getInstance();
+        int start = 0;
+        for (Matcher control = RAW_CONTROL.matcher(text); control.find(); start = control.end()) {
+            json.quoteAsString(text.subSequence(start, control.start()), out);
+            out.append("\\u").append(HEX.toHexDigits(text.charAt(control.start())));
         }
+        json.quoteAsString(text.subSequence(start, text.length()), out);
         out.append('"');
     }
 
