@@ -7,7 +7,6 @@ import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.config.read.Section;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -34,9 +33,13 @@ public final class LinkOAuthProperties {
         text("sasl.oauthbearer.jwt.retriever.class", CLASS_NAME);
     }
 
-    private static final Optional<LinkTokenProvider> PROVIDER = ServiceLoader.load(
-                    LinkTokenProvider.class, LinkTokenProvider.class.getClassLoader())
-            .findFirst();
+    /** A class of its own, so that only a broker with such a link loads the OAuth client. */
+    private static final class Provider {
+        static final LinkTokenProvider INSTANCE = ServiceLoader.load(
+                        LinkTokenProvider.class, LinkTokenProvider.class.getClassLoader())
+                .findFirst()
+                .orElseThrow();
+    }
 
     private LinkOAuthProperties() {}
 
@@ -55,7 +58,7 @@ public final class LinkOAuthProperties {
             }
         }
         JaasEntry jaas = link.get(MirrorLinkProperties.JAAS_CONFIG);
-        return PROVIDER.orElseThrow().tokens(values, jaas == null ? Map.of() : jaas.revealOptions());
+        return Provider.INSTANCE.tokens(values, jaas == null ? Map.of() : jaas.revealOptions());
     }
 
     private static void text(String name, String doc) {
