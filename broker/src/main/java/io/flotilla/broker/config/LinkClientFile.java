@@ -56,7 +56,8 @@ final class LinkClientFile {
         Map<String, Entry> own = new HashMap<>();
         draft.entries.forEach((name, entry) -> {
             if (name.startsWith(prefix)) {
-                own.put(name.substring(prefix.length()), entry);
+                // As a literal, because kcat's rules do not apply to a broker's file.
+                own.put(name.substring(prefix.length()), entry.translated(name, entry.value()));
             }
         });
         Map<String, Entry> all = new LinkedHashMap<>(inFile);

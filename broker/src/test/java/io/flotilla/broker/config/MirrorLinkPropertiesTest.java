@@ -68,9 +68,9 @@ class MirrorLinkPropertiesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ISO-8859-1, false", "UTF-8, true", "UTF-16LE, true"})
-    void aClientFileSuppliesWhatTheLinkUsesAndNothingElse(Charset encoding, boolean marked, @TempDir Path dir)
-            throws IOException {
+    @CsvSource({"ISO-8859-1, false, é", "UTF-8, true, \\u00e9"})
+    void aClientFileSuppliesWhatTheLinkUsesAndNothingElse(
+            Charset encoding, boolean marked, String accent, @TempDir Path dir) throws IOException {
         String text = """
         security.protocol = SASL_SSL
         bootstrap.servers=elsewhere:9092
@@ -78,13 +78,13 @@ class MirrorLinkPropertiesTest {
           sasl.mechanism: PLAIN
         sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required \\
             username="mirror" \\
-        password="s3cr\u00e9t";
+        password="s3cr%st";
         ssl.truststore.location=old-ca.pem
         ssl.keystore.location=
         basic.auth.user.info=registry:s3cr3t
         log.dirs=/s3cr3t
         s3cr3t on a line
-        """;
+        """.formatted(accent);
         Path authority = Files.createFile(dir.resolve("old-ca.pem"));
         Path file = Files.writeString(
                 dir.resolve("old.properties"), (marked ? "\ufeff" : "") + text.replace("\n", "\r\n"), encoding);

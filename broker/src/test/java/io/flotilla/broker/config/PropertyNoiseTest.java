@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
-import io.flotilla.broker.config.read.TextLines;
 import io.flotilla.broker.config.read.UnreadableFileException;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +72,7 @@ class PropertyNoiseTest {
 
     private static boolean isRead(String text) {
         try {
-            List<PropertyFile.Entry> entries = PropertyFile.parse(TextLines.decode(text.getBytes(UTF_8), FILE), FILE);
+            List<PropertyFile.Entry> entries = PropertyFile.parse(text.getBytes(UTF_8), FILE);
             return new ConfigReader(FILE).file(entries).finish() != null;
         } catch (ConfigException e) {
             assertThat(e.problems()).as(text).isNotEmpty();

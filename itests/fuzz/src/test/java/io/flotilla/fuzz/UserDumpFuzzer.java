@@ -1,6 +1,5 @@
 package io.flotilla.fuzz;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.cli.access.dump.UserDump;
@@ -31,7 +30,7 @@ public final class UserDumpFuzzer {
                 get /config/users/b%40c
                 {"version":1,"config":{"SCRAM-SHA-256":"salt=c2FsdA==,stored_key=KEY=,server_key=KEY=,iterations=4096"}}
                 """.replace("KEY", KEY);
-        return List.of(kraft.getBytes(UTF_8), zooKeeper.getBytes(UTF_8), zooKeeper.getBytes(UTF_16));
+        return List.of(kraft.getBytes(UTF_8), zooKeeper.getBytes(UTF_8));
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws IOException {

@@ -8,7 +8,6 @@ import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -99,7 +98,8 @@ class ContainerScriptsTest {
                     properties,
                     "metrics.listener = 0.0.0.0:" + server.getAddress().getPort() + "\n");
             assertThat(script("health").run().exit()).isZero();
-            Files.writeString(properties, Files.readString(properties).replace("\n", "\r\n"), StandardCharsets.UTF_16);
+            Files.writeString(
+                    properties, "\ufeff" + Files.readString(properties).replace("\n", "\r\n"));
             assertThat(script("health").run().exit()).isZero();
         } finally {
             server.stop(0);

@@ -181,8 +181,10 @@ final class TlsKeysTest {
     }
 
     @Test
-    void pemMayBeUtf16() throws Exception {
-        assertWorks(with(pem(""), KEYS, save(directory, LEAF.pem().getBytes(UTF_16))), "CN=RSA", "CN=RSA");
+    void pemInUtf16IsRefusedWithTheRemedy() throws Exception {
+        var keys = with(pem(""), KEYS, save(directory, LEAF.pem().getBytes(UTF_16)));
+
+        assertThatThrownBy(() -> broker(keys, "none")).hasMessageContaining("save it as UTF-8");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.flotilla.cli;
 
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.read.UnreadableFileException;
 import io.flotilla.broker.oauth.OAuthException;
 import io.flotilla.cli.access.AclCommand;
 import io.flotilla.cli.access.QuotaCommand;
@@ -295,6 +296,7 @@ public final class Flotilla implements Runnable, Environment {
                 || e instanceof OAuthException
                 || e instanceof RegistryException
                 || e instanceof LocalClusterException
+                || e instanceof UnreadableFileException
                 || e instanceof ConfigException;
         if (explained) {
             e.getMessage().lines().forEach(line -> err.println("flotilla: " + line));

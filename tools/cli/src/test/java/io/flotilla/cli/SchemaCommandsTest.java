@@ -1,6 +1,5 @@
 package io.flotilla.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -134,7 +133,7 @@ class SchemaCommandsTest {
     @Test
     @Tag("full")
     void registersChecksListsAndDeletes() throws IOException {
-        Path file = Files.writeString(dir.resolve("a.avsc"), record("A", ITEM).replace("\n", "\r\n"), UTF_16);
+        Path file = Files.writeString(dir.resolve("a.avsc"), record("A", ITEM).replace("\n", "\r\n"));
         assertThat(run("schema check a/b " + file).ok()).startsWith("Compatible");
         assertThat(run("schema register a/b " + file).ok()).startsWith("Registered as version 1 of a/b");
         assertThat(pipe(run("schema get a/b").ok(), "schema register a/b - --json")

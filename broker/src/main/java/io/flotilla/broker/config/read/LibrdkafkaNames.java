@@ -1,8 +1,5 @@
 package io.flotilla.broker.config.read;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.flotilla.broker.config.read.PropertyFile.Entry;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -194,15 +191,12 @@ public final class LibrdkafkaNames {
         return entry == null ? "" : entry.value().strip();
     }
 
-    /** Returns a value as kcat reads it: in UTF-8, and with no escapes but those of colons and equals signs. */
+    /** Returns a value as kcat reads it: in UTF-8, and with no escapes but those of colons and equals signs. Refuses other bytes. */
     private String verbatim(String name) {
         Entry entry = entries.get(name);
         if (entry == null || !entry.inFile()) {
             return value(name);
         }
-        String typed = entry.typed().strip().replaceAll("\\\\([:=])", "$1");
-        String decoded = new String(typed.getBytes(ISO_8859_1), UTF_8);
-        boolean isUtf8 = new String(decoded.getBytes(UTF_8), ISO_8859_1).equals(typed);
-        return isUtf8 ? decoded : typed;
+        return TextLines.utf8(entry.typed().strip().replaceAll("\\\\([:=])", "$1"), entry.origin());
     }
 }

@@ -3,7 +3,6 @@ package io.flotilla.broker.config.read;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -23,7 +22,12 @@ public final class PropertyFile {
     /** A name and what separates it from its value. */
     private static final Pattern NAME = Pattern.compile("^(?:\\\\.|[^\\s=:\\\\])*+\\s*[=:]?");
 
-    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff");
+    /** That of UTF-8, read as Latin-1. Files that were joined have several. */
+    private static final Pattern BYTE_ORDER_MARKS = Pattern.compile("^(?:\\s*\\xef\\xbb\\xbf)++");
+
+    /** A character of UTF-8 beyond ASCII, read as Latin-1. */
+    private static final Pattern UTF_8_SEQUENCE =
+            Pattern.compile("[\\xc2-\\xdf][\\x80-\\xbf]|[\\xe0-\\xf4][\\x80-\\xbf]{2}");
 
     private PropertyFile() {}
 
@@ -59,21 +63,47 @@ public final class PropertyFile {
         }
     }
 
-    /** The entries in the order of the file, doubles included. */
+    /** Returns the entries of a broker's file in order, doubles included. Throws {@link UnreadableFileException}. */
     public static List<Entry> read(Path file) throws IOException {
-        return parse(TextLines.decode(Files.readAllBytes(file), file.toString()), file.toString());
+        return parse(Files.readAllBytes(file), file.toString());
+    }
+
+    /** Like {@link #read}, for the file's content. */
+    public static List<Entry> parse(byte[] bytes, String file) {
+        return parse(withoutUtf8(TextLines.latin1(bytes, file), file), file);
+    }
+
+    /**
+     * Drops byte order marks and invisible ends, and refuses UTF-8 outside comments. Kafka reads Latin-1, and so would take such a
+     * password or directory for another one than its author meant.
+     */
+    private static List<String> withoutUtf8(List<String> lines, String file) {
+        List<String> checked = new ArrayList<>();
+        boolean continued = false;
+        for (String raw : lines) {
+            String unmarked = BYTE_ORDER_MARKS.matcher(raw).replaceFirst("");
+            String line = TextLines.trim(unmarked);
+            boolean isComment = !continued && comment(line);
+            if (!isComment && UTF_8_SEQUENCE.matcher(unmarked).find()) {
+                throw new UnreadableFileException(file + ":" + (checked.size() + 1)
+                        + ": the line has a character in UTF-8, perhaps an invisible one, but properties files are read as Latin-1;"
+                        + " remove it, or write it as an escape, such as \\u00fc for U+00FC");
+            }
+            continued = !isComment && continues(line);
+            checked.add(line);
+        }
+        return checked;
     }
 
     /**
      * Reads a Kafka client's file as Kafka's tools do, so that a password keeps its meaning: in Latin-1, and the last entry of a name
-     * wins. A byte order mark selects another encoding.
+     * wins. A file whose byte order mark declares UTF-8 is checked as a broker's is. Throws {@link UnreadableFileException}.
      */
     public static Map<String, Entry> readClient(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        String latin1 = new String(bytes, StandardCharsets.ISO_8859_1);
-        List<String> lines = BYTE_ORDER_MARK.matcher(latin1).lookingAt() || latin1.contains("\0")
-                ? TextLines.decode(bytes, file.toString())
-                : latin1.lines().toList();
+        List<String> lines = TextLines.latin1(Files.readAllBytes(file), file.toString());
+        if (!lines.isEmpty() && BYTE_ORDER_MARKS.matcher(lines.get(0)).find()) {
+            lines = withoutUtf8(lines, file.toString());
+        }
         Map<String, Entry> entries = new LinkedHashMap<>();
         parse(lines, file.toString()).forEach(entry -> entries.put(entry.name(), entry));
         return entries;

@@ -58,7 +58,7 @@ public record KeySource(String name, String content) {
     }
 
     boolean isPem() {
-        return !content.startsWith(JKS_MAGIC) && !content.startsWith(JCEKS_MAGIC) && Pem.hasBlock(text());
+        return !content.startsWith(JKS_MAGIC) && !content.startsWith(JCEKS_MAGIC) && Pem.hasBlock(content);
     }
 
     /** Returns the type of key store that the content starts like; null for none. */
@@ -75,15 +75,9 @@ public record KeySource(String name, String content) {
         return derSequence ? "PKCS12" : null;
     }
 
-    /** Returns the content as text. Windows PowerShell saves text as UTF-16. */
-    String text() {
-        boolean utf16 = content.startsWith("\u00ff\u00fe") || content.startsWith("\u00fe\u00ff");
-        return utf16 ? new String(bytes(), StandardCharsets.UTF_16) : content;
-    }
-
     List<X509Certificate> pemCertificates() throws IOException {
         try {
-            return Pem.certificates(text());
+            return Pem.certificates(content);
         } catch (IOException e) {
             throw blame(e);
         }

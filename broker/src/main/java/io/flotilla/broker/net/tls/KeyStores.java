@@ -76,7 +76,8 @@ public final class KeyStores {
             throws IOException {
         String type = source.storeType();
         if (type == null) {
-            throw new IOException(source + " is not in PEM, PKCS12, JKS or JCEKS format");
+            throw new IOException(
+                    source + " is not in PEM, PKCS12, JKS or JCEKS format; if it is PEM in UTF-16, save it as UTF-8");
         }
         try {
             KeyStore store = KeyStore.getInstance(type);

@@ -94,7 +94,7 @@ public final class OwnKeys {
         }
         try {
             PrivateKey key =
-                    Pem.privateKey(keySource.text(), password, chain.get(0).getPublicKey());
+                    Pem.privateKey(keySource.content(), password, chain.get(0).getPublicKey());
             KeyKinds.requirePair(key, chain.get(0));
             return new Entry(key, chain);
         } catch (IOException e) {

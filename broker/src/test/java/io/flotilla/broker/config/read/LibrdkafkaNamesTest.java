@@ -1,8 +1,10 @@
 package io.flotilla.broker.config.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,6 +44,17 @@ class LibrdkafkaNamesTest {
         assertThat(login("sasl.mechanisms=SCRAM-SHA-256\r\n  sasl.username=CORP\\tom\r\nsasl.password=ü\"€;#\\=x \r\n"))
                 .isEqualTo(Map.of("username", "CORP\\tom", "password", "ü\"€;#=x"));
         assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void aPasswordInLatin1IsRefused() throws IOException {
+        Path file = Files.writeString(
+                dir.resolve("kcat.conf"),
+                SASL + "sasl.mechanisms=PLAIN\nsasl.username=ann\nsasl.password=süß",
+                StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> LibrdkafkaNames.translate(PropertyFile.readClient(file), problems::add))
+                .hasMessage(file + ":4: the line is not UTF-8; save the file as UTF-8");
     }
 
     @Test

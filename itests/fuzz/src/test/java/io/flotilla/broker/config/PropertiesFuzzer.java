@@ -13,7 +13,6 @@ import io.flotilla.broker.config.properties.UnlistedTopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
-import io.flotilla.broker.config.read.TextLines;
 import io.flotilla.broker.config.read.UnreadableFileException;
 import io.flotilla.fuzz.Fuzz;
 import java.util.ArrayList;
@@ -75,7 +74,7 @@ public final class PropertiesFuzzer {
 
     public static void fuzzerTestOneInput(byte[] input) {
         try {
-            List<PropertyFile.Entry> entries = PropertyFile.parse(TextLines.decode(input, FILE), FILE);
+            List<PropertyFile.Entry> entries = PropertyFile.parse(input, FILE);
             entries.forEach(PropertiesFuzzer::parseAsTopicSetting);
             entries.forEach(PropertiesFuzzer::parseAsGroupSetting);
             new ConfigReader(FILE).file(entries).finish();

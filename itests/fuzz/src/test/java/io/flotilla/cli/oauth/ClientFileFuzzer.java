@@ -1,7 +1,7 @@
 package io.flotilla.cli.oauth;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigException;
@@ -61,7 +61,7 @@ public final class ClientFileFuzzer {
         return List.of(
                 properties.getBytes(ISO_8859_1),
                 librdkafka.getBytes(ISO_8859_1),
-                properties.getBytes(UTF_16),
+                ("\uFEFF" + properties).getBytes(UTF_8),
                 tokens.getBytes(ISO_8859_1));
     }
 
@@ -79,12 +79,13 @@ public final class ClientFileFuzzer {
 
     private static void checkProperties(String text) throws IOException {
         Map<String, PropertyFile.Entry> entries;
+        Map<String, PropertyFile.Entry> translated;
         try {
             entries = PropertyFile.readClient(PROFILE);
+            translated = LibrdkafkaNames.translate(entries, problem -> {});
         } catch (UnreadableFileException refused) {
             return;
         }
-        Map<String, PropertyFile.Entry> translated = LibrdkafkaNames.translate(entries, problem -> {});
         PropertyFile.Entry login = translated.get("sasl.jaas.config");
         if (login != null && !login.inFile()) {
             var unused = JaasEntry.parse(login.value());

@@ -39,9 +39,8 @@ class OffsetFileTest {
             })
     void readsEveryClearSpelling(String text) throws IOException {
         assertThat(read(text).offsets("billing")).isEqualTo(OFFSETS);
-        assertThat(OffsetFile.read(Files.writeString(dir.resolve("wide.csv"), text, UTF_16))
-                        .offsets("billing"))
-                .isEqualTo(OFFSETS);
+        assertThatThrownBy(() -> OffsetFile.read(Files.writeString(dir.resolve("wide.csv"), text, UTF_16)))
+                .hasMessageContaining("save the file as UTF-8");
     }
 
     @ParameterizedTest

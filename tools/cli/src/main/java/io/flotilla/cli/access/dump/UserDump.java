@@ -1,9 +1,8 @@
 package io.flotilla.cli.access.dump;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.broker.config.read.TextLines;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.client.admin.StoredCredential;
 import java.io.BufferedInputStream;
@@ -11,6 +10,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +30,7 @@ public final class UserDump {
     private static final String SOURCES = "give the output of `kafka-dump-log.sh --cluster-metadata-decoder`, or of"
             + " `kafka-configs.sh --zookeeper HOST:PORT --describe --entity-type users`";
     private static final Pattern CREDENTIAL_PART = Pattern.compile("(?i)CREDENTIAL_RECORD\"|(stored|server)_?key[\"=]");
+    /** A binary file has a zero byte this early, and may have no line that fits into the heap. */
     private static final int SNIFFED_BYTES = 512;
 
     private final MetadataDump kraft = new MetadataDump();
@@ -41,21 +42,27 @@ public final class UserDump {
         in.mark(SNIFFED_BYTES);
         String start = new String(in.readNBytes(SNIFFED_BYTES), ISO_8859_1);
         in.reset();
-        boolean utf16 = TextLines.isUtf16(start);
-        if ((utf16 ? new String(start.getBytes(ISO_8859_1), UTF_16) : start).indexOf('\0') >= 0) {
-            throw new CommandException(file + " is not UTF-8 text; " + SOURCES);
+        if (start.indexOf('\0') >= 0) {
+            throw notUtf8(file);
         }
-        BufferedReader lines = new BufferedReader(new InputStreamReader(in, utf16 ? UTF_16 : ISO_8859_1));
+        BufferedReader lines = new BufferedReader(new InputStreamReader(in, UTF_8.newDecoder()));
         kraft.startFile();
         zooKeeper.startFile();
         long number = 1;
-        for (String line = lines.readLine(); line != null; line = lines.readLine(), number++) {
-            try {
-                accept(utf16 ? line : TextLines.utf8OrLatin1(line));
-            } catch (IllegalArgumentException e) {
-                throw new CommandException(file + ":" + number + ": " + e.getMessage() + ". Nothing was imported.");
+        try {
+            for (String line = lines.readLine(); line != null; line = lines.readLine(), number++) {
+                accept(line);
             }
+        } catch (CharacterCodingException e) {
+            throw notUtf8(file);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(file + ":" + number + ": " + e.getMessage() + ". Nothing was imported.");
         }
+    }
+
+    private static CommandException notUtf8(String file) {
+        return new CommandException(
+                file + " is not UTF-8 text; if it is in UTF-16 or Latin-1, save it as UTF-8. Otherwise, " + SOURCES);
     }
 
     private void accept(String line) {

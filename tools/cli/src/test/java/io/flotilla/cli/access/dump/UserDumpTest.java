@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Reads what Kafka's own tools printed. After the dump's snapshot, Kafka created dave, changed carol's SCRAM-SHA-512 password, removed
@@ -77,10 +78,15 @@ final class UserDumpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "ISO-8859-1,false"})
-    void aSavedTerminalSessionWorks(Charset charset, boolean byteOrderMark) throws IOException {
-        String text = (byteOrderMark ? "\ufeff" : "") + ("$ kafka-dump-log.sh\n" + dump).replace("\n", " \r\n\r\n  ");
-        assertCurrent(read(charset, text));
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void anotherEncodingIsRefused(Charset charset) {
+        assertThatThrownBy(() -> read(charset, dump + "jürgen\n")).hasMessageContaining("save it as UTF-8");
+    }
+
+    @Test
+    void aSavedTerminalSessionWorks() throws IOException {
+        String text = "\ufeff" + ("$ kafka-dump-log.sh\n" + dump).replace("\n", " \r\n\r\n  ");
+        assertCurrent(read(UTF_8, text));
     }
 
     @ParameterizedTest
