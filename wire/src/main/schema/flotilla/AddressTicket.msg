@@ -1,5 +1,5 @@
 # The console names a connection that it has opened for a browser, so that its broker can send SetClientAddress for it. Needs no
-# login, and only ApiVersions may come before it. Known to brokers that support format version 4.
+# login, and only ApiVersions may come before it.
 api 32037 AddressTicket versions 0 flexible 0+
 request
 response

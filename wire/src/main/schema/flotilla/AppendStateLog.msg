@@ -1,5 +1,4 @@
 # Appends one batch to the schema registry's topic, if the log still ends where the sender read it. Private to brokers.
-# Since format version 4.
 api 32091 AppendStateLog versions 0 flexible 0+
 
 request

@@ -7,7 +7,7 @@ request
   partition         int32
   assignmentOffset  int64      # of the metadata record that made the assignment
   voters            []int32    # of the group
-  recoveryTerm      int32 tag 0  # if not 0, the request only reports a forced recovery before this term. Since format version 6
+  recoveryTerm      int32 tag 0  # if not 0, the request only reports a forced recovery before this term
 
 response
   errorCode     int16

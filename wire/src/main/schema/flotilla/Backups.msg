@@ -13,7 +13,7 @@ data SavedTopic versions 0 flexible 0+
   backupId           uuid  tag 0   # of its cluster; zero before format version 5
   deletedMs          int64 tag 1   # when the waiting time after its deletion began; 0 while it exists
   cleanupPolicy      string tag 2  # in effect; empty from older releases
-  stopped            bool  tag 20  # its backup was switched off, so only a rescue reads it; since format version 6
+  stopped            bool  tag 20  # its backup was switched off, so only a rescue reads it
 
 # The offsets in saved topics of the groups of one partition of __consumer_offsets or __share_group_state.
 data SavedOffsets versions 0 flexible 0+
@@ -27,10 +27,10 @@ data SavedOffsets versions 0 flexible 0+
     rewoundMetadata  string tag 1  # the metadata at that offset
   savedMs            int64 tag 0
   hasRewinds         bool  tag 1   # false from releases up to 0.4.0
-  awaitsMarkers      bool  tag 2   # the rewinds also cover transactions whose markers are not saved. Since format version 8
+  awaitsMarkers      bool  tag 2   # the rewinds also cover transactions whose markers are not saved
   position           int64 tag 3   # the coordinator's high watermark before it read them. Since format version 9
 
-# The part of the cluster metadata that does not depend on brokers. Since format version 5.
+# The part of the cluster metadata that does not depend on brokers.
 data SavedCluster versions 0 flexible 0+
   savedMs            int64
   records            []Entry       # as in the metadata log

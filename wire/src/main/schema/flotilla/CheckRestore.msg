@@ -1,4 +1,4 @@
-# What the restore commands ask before and after they restore. Since format version 6.
+# What the restore commands ask before and after they restore.
 # The metadata leader answers. Each request needs ALTER on the cluster. For topics that this cluster deleted, DESCRIBE on them is
 # enough for the first two.
 

@@ -1,4 +1,4 @@
-# Adds or removes one ACL; the numbers are those of CreateAcls. Since format version 2.
+# Adds or removes one ACL; the numbers are those of CreateAcls.
 data ClusterAclRecord versions 0 flexible 0+
   removed         bool
   resourceType    int8
@@ -8,4 +8,4 @@ data ClusterAclRecord versions 0 flexible 0+
   host            string
   operation       int8
   permissionType  int8
-  mirrorLink      string? = null tag 0   # the link that copied it, and may remove it. Since format version 4
+  mirrorLink      string? = null tag 0   # the link that copied it, and may remove it

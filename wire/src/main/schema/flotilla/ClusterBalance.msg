@@ -1,4 +1,4 @@
-# Metadata records of the balancer. Format version 3. See broker.metadata.BalanceState.
+# Metadata records of the balancer. See broker.metadata.BalanceState.
 
 # A broker's state from now on.
 data ClusterBrokerStateRecord versions 0 flexible 0+

@@ -5,8 +5,8 @@
 data ClusterIdRecord versions 0 flexible 0+
   clusterId     string
   balances      bool  tag 0   # founded by a release with the balancer, which then moves replicas unless it is turned off
-  backupId      uuid  tag 1   # keeps its backup apart from that of an earlier cluster with the same id. Since format version 5
-  finishedRestores []string tag 2   # adds to those of earlier records. Since format version 6
+  backupId      uuid  tag 1   # keeps its backup apart from that of an earlier cluster with the same id
+  finishedRestores []string tag 2   # adds to those of earlier records
   storeToken    uuid  tag 3   # names the mark of its object store; zero keeps that of earlier records. Since format version 9
   foundingId    string? = null tag 40   # random, and only if cluster.id chose the id: tells clusters with that id apart
 
@@ -18,7 +18,7 @@ data ClusterBrokerRecord versions 0-1 flexible 0+
   port          int32
   rack          string?
   directories   []uuid  1+ ignorable   # its log directories, by the ids in their meta.properties
-  features      []Feature  1+ tag 0    # what it supports; a broker of format version 1 skips this, and drops it as leader
+  features      []Feature  1+ tag 0    # what it supports
     name          string
     highestLevel  int16
   holdsLevels   bool       1+ tag 1    # it forbids automatic upgrades of feature levels
@@ -45,14 +45,14 @@ data ClusterPartitionsRecord versions 0 flexible 0+
 data ClusterTopicRemovalRecord versions 0 flexible 0+
   topicId       uuid
 
-# A deleted topic may still have objects in the object store. Since format version 3.
+# A deleted topic may still have objects in the object store.
 data ClusterRemoteDeletionRecord versions 0 flexible 0+
   topicId       uuid
   done          bool       # the objects are gone
-  kept          bool  tag 0   # nobody may delete them yet. Since format version 5, like the next
+  kept          bool  tag 0   # nobody may delete them yet
   heir          uuid  tag 1   # the topic that was restored from them
 
-# The topic that follows in the batch is restored: its replicas create their logs from the object store. Since format version 3.
+# The topic that follows in the batch is restored: its replicas create their logs from the object store.
 data ClusterRestoreRecord versions 0 flexible 0+
   topicId       uuid
   sourceTopicId uuid       # in the cluster that saved it
@@ -61,7 +61,7 @@ data ClusterRestoreRecord versions 0 flexible 0+
 
 # One configuration value; null takes it back.
 data ClusterConfigRecord versions 0 flexible 0+
-  resourceType  int8       # Kafka's ConfigResource.Type: 2 topic, 4 broker, 32 group (since format version 3)
+  resourceType  int8       # Kafka's ConfigResource.Type: 2 topic, 4 broker, 32 group
   resourceName  string     # topic name; group id; broker id, or empty for all brokers
   name          string
   value         string?
@@ -79,7 +79,7 @@ data ClusterAssignmentRecord versions 0 flexible 0+
   removing      []int32    # those of them that are to go
   leaving       []int32    # others, of an assignment given up, that may still be members of the Raft group
 
-# A partition had a forced recovery. Since format version 6.
+# A partition had a forced recovery.
 data ClusterRecoveryRecord versions 0 flexible 0+
   topicId       uuid
   partition     int32
@@ -93,7 +93,7 @@ data ClusterBrokerRemovalRecord versions 0 flexible 0+
 data ClusterVotersRecord versions 0 flexible 0+
   voters        []int32
 
-# All finalized feature levels from now on; replaces the earlier ones. Since format version 2.
+# All finalized feature levels from now on; replaces the earlier ones.
 data ClusterFeaturesRecord versions 0 flexible 0+
   epoch         int64      # how often the levels have changed
   levels        []Level

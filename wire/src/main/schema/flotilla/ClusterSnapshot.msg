@@ -1,4 +1,4 @@
-# Snapshots of the cluster metadata, which stand in the metadata log itself. Format version 2. See docs/internals/storage.md.
+# Snapshots of the cluster metadata, which stand in the metadata log itself. See docs/internals/storage.md.
 
 # One of the consecutive records that hold a snapshot. Their data, joined, is a ClusterSnapshot.
 data ClusterSnapshotPartRecord versions 0 flexible 0+

@@ -32,7 +32,7 @@ response
     topics       []TopicGrowth   # those that have grown most, in that order
       name       string
       bytes      int64
-    otherBytes   int64 tag 0 # the part of usedBytes that no topic here explains. Brokers up to 0.5.0 leave it out
+    otherBytes   int64 tag 0 # the part of usedBytes that no topic here explains
   links          []Link      # one for each other registered broker
     brokerId     int32
     alive        bool        # heartbeats pass directly in both directions

@@ -26,4 +26,4 @@ response
       partition     int32
       timeMs        int64        # of the last commit, which may have repeated the offset
       advance       int32 tag 0  # how far that commit moved the offset forward
-      intervalMs    int32 tag 1  # since the commit before it; 0 if unknown, as from release 0.6.0
+      intervalMs    int32 tag 1  # since the commit before it; 0 if unknown

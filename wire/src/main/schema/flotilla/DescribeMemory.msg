@@ -10,7 +10,7 @@ response
     message      string   # without a full stop; names the broker and the largest holders
     remedy       string
     waiting      []string tag 0   # the partitions whose coordinators wait for heap, such as __consumer_offsets-7
-  loadableBytes  int64 = -1 tag 0 # the heap that it has for further coordinators. Brokers up to 0.7.0 leave it out
+  loadableBytes  int64 = -1 tag 0 # the heap that it has for further coordinators
   handovers      []Handover tag 1 # what other brokers would load if it stopped
     broker       int32
     bytes        int64

@@ -7,7 +7,7 @@ request
     name             string
     partitions       []int32
   brief              bool tag 0      # leave out replicas that are open, do not move, and have no problem, loss or open transaction;
-                                     # never that of the cluster metadata. An older broker leaves out none.
+                                     # never that of the cluster metadata.
 
 response
   errorCode          int16
@@ -62,7 +62,7 @@ response
     storeProblem     string?  = null tag 5   # why the broker cannot use the object store, if the partition is tiered
     electionCause    string?  = null tag 10  # why it was elected, or has no leader; null if it follows one
     rolledBack       bool tag 11     # it is forgetful only because its directory was rolled back
-    gaps             []Gap tag 12    # the forced recoveries in its log, oldest first; a leader and 0.6.0 report none
+    gaps             []Gap tag 12    # the forced recoveries in its log, oldest first; a leader reports none
       term           int32           # all earlier terms predate the recovery
       keptTerm       int32           # of the last entry that it kept; 0: none, or the log no longer shows which
       keptIndex      int64

@@ -1,6 +1,6 @@
 # Has a mirror partition's leader read about a megabyte of its own log or of the source's, and return a digest of each record.
 # The digests are keyed with a secret of the broker and end where the copy ends, so nobody can test a guess against them.
-# Needs DESCRIBE on the cluster and READ on the topic. Since format version 4.
+# Needs DESCRIBE on the cluster and READ on the topic.
 api 32082 DigestMirror versions 0 flexible 0+ forCommands
 request
   link            string

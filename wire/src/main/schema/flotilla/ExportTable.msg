@@ -1,5 +1,5 @@
 # The committer of a topic's Iceberg table tells a broker the table's offsets, asks it to export partitions from there, and collects
-# the finished exports. The broker answers at once. Private to brokers. Since format version 5.
+# the finished exports. The broker answers at once. Private to brokers.
 api 32120 ExportTable versions 0 flexible 0+
 
 request

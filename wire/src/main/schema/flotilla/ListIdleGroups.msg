@@ -6,4 +6,4 @@ response
   groups         []Group
     groupId      string
     idleMs       int64    # since the last commit, or since the last member left if that is later
-    copied       bool tag 0   # a mirror link has copied all its offsets, and this cluster has not used it. False up to 0.5.0
+    copied       bool tag 0   # a mirror link has copied all its offsets, and this cluster has not used it

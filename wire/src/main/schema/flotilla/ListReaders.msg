@@ -1,4 +1,4 @@
-# Before retention deletes records, their leader asks every broker where the groups that it coordinates stand. Format version 6.
+# Before retention deletes records, their leader asks every broker where the groups that it coordinates stand.
 # The metadata leader asks instead where the readers without a group stand. Format version 9.
 api 32170 ListReaders versions 0 flexible 0+
 

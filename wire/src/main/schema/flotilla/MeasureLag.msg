@@ -1,4 +1,4 @@
-# A group coordinator asks a partition's leader how far committed offsets are behind. Format version 3.
+# A group coordinator asks a partition's leader how far committed offsets are behind.
 api 32035 MeasureLag versions 0 flexible 0+
 
 request
@@ -17,7 +17,7 @@ response
   lags       []Lag                # one for each position
     records         int64  = -1   # offsets up to the high watermark; -1 if this broker does not lead the partition
     timestamp       int64  = -1   # of the first batch of records at or after the offset; -1 if there is none
-    queue           Queue  tag 0  # for a share group, as in DescribeQueue. Brokers up to 0.3.0 leave it out
+    queue           Queue  tag 0  # for a share group, as in DescribeQueue
       inFlight           int64
       backingOff         int64
       delayed            int64
@@ -25,7 +25,7 @@ response
       locksFull          bool
       retentionTooShort  bool
       expiredLocks       int64 tag 0
-    extent          Extent tag 1  # brokers up to 0.5.0 leave it out
+    extent          Extent tag 1
       firstOffset   int64  = -1   # no record to read lies between the position and it; -1 if the position is unknown
       startOffset   int64  = -1
       stableOffset  int64  = -1

@@ -16,12 +16,12 @@ request
     directory  uuid
     run        int64
     count      int64
-  addresses    []string tag 5 # with stamps: the caller's advertised listeners, as host:port. Empty up to release 0.5.0
-  voters       []Voter tag 6 # with stamps: the caller's controller.quorum.voters, unless it may be a copy. Empty up to release 0.6.0
+  addresses    []string tag 5 # with stamps: the caller's advertised listeners, as host:port
+  voters       []Voter tag 6 # with stamps: the caller's controller.quorum.voters, unless it may be a copy
     nodeId     int32
     address    string        # host:port
   voterAddress string? = null tag 7    # the caller's own entry in its controller.quorum.voters
-  directories  []uuid tag 8  # the ids of the caller's log directories, which a copy shares. Empty up to release 0.6.0
+  directories  []uuid tag 8  # the ids of the caller's log directories, which a copy shares
   foundingId   string? = null tag 40   # see ClusterIdRecord; compared only if both brokers have one
 
 response
@@ -60,7 +60,7 @@ request
   requestVersion int16
   body           records     # the request without its header
   principal      string?  = null tag 0   # who sent it; null from brokers that know only anonymous clients
-  groups         []string tag 1          # the principal's. They count since format version 5
+  groups         []string tag 1          # the principal's
   onBehalf       bool tag 2              # the broker made this request for the client, and has authorized and audited it
   groupsUnknown  bool tag 3              # the principal's token lists no groups. Releases up to 0.8.0 skip this
 
@@ -68,7 +68,7 @@ response
   errorCode  int16           # NOT_CONTROLLER: not answered, ask another broker
   body       records?        # the response without its header
 
-# A call that goes around a broken link: a third broker passes it on unchanged. Since format version 6.
+# A call that goes around a broken link: a third broker passes it on unchanged.
 api 32003 Relay versions 0 flexible 0+
 
 request
@@ -85,7 +85,7 @@ response
   session    int64           # the one that was opened
   body       records?        # the response without its header
 
-# Every broker asks every other one each second for its verdict and its links. Since format version 6.
+# Every broker asks every other one each second for its verdict and its links.
 api 32004 BrokerStatus versions 0 flexible 0+
 
 request

@@ -1,5 +1,4 @@
 # Committed records of the schema registry's topic, from its leader, once a quorum has confirmed the leadership. Private to brokers.
-# Since format version 4.
 api 32090 ReadStateLog versions 0 flexible 0+
 
 request

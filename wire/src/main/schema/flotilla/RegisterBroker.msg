@@ -10,7 +10,7 @@ request
   port          int32
   rack          string?    = null
   directories   []uuid  1+ ignorable   # its log directories, by the ids in their meta.properties
-  features      []Feature  1+ tag 0    # what it supports; a broker of format version 1 skips this, and drops it as leader
+  features      []Feature  1+ tag 0    # what it supports
     name          string
     highestLevel  int16
   holdsLevels   bool       1+ tag 1    # it forbids automatic upgrades of feature levels

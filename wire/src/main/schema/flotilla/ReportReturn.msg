@@ -1,4 +1,4 @@
-# What `mirror return` tells the cluster about the way back to Kafka. Answered by the metadata leader. Since format version 7.
+# What `mirror return` tells the cluster about the way back to Kafka. Answered by the metadata leader.
 # Needs DESCRIBE on the cluster and READ on one of the link's promoted topics, as the command does.
 api 32220 ReportReturn versions 0 flexible 0+ forCommands onController
 request

@@ -25,5 +25,5 @@ response
     bytes            int64
     problems         []string      # name missing objects; once a copied partition has a leader, corrupt ones too
     warnings         []string      # name other offsets that it lacks
-  limitsRetention    bool tag 0    # the request set a retention; releases up to 0.5.0 ignore it
+  limitsRetention    bool tag 0    # the request set a retention
   progress           string tag 30 # as in RestoreTopic

@@ -1,4 +1,4 @@
-# Adds what this cluster lacks of another cluster's saved state, and overwrites nothing. Since format version 5.
+# Adds what this cluster lacks of another cluster's saved state, and overwrites nothing.
 # Answered by the metadata leader. Needs ALTER on the cluster.
 api 32074 RestoreCluster versions 0 flexible 0+ forCommands onController
 
@@ -31,7 +31,7 @@ response
   problems           []string
   progress           string tag 30 # as in RestoreTopic
 
-# Merges another cluster's saved schemas into the registry, and reserves the ids that it may have given since. Since format version 5.
+# Merges another cluster's saved schemas into the registry, and reserves the ids that it may have given since.
 # Any broker answers. Needs ALTER on the cluster. POLICY_VIOLATION if an id names two schemas.
 api 32075 RestoreSchemas versions 0 flexible 0+ forCommands
 

@@ -1,4 +1,4 @@
-# Records of the cluster metadata log that hold SCRAM credentials. Since format version 2.
+# Records of the cluster metadata log that hold SCRAM credentials.
 
 # A user's credential for one mechanism; replaces the earlier one.
 data ClusterScramCredentialRecord versions 0 flexible 0+

@@ -1,4 +1,4 @@
-# Requests between brokers to the share coordinator, which keeps a share group's state in __share_group_state. Format version 3.
+# Requests between brokers to the share coordinator, which keeps a share group's state in __share_group_state.
 
 # A partition's leader loads a share partition and becomes its only writer.
 api 32060 ReadShareState versions 0 flexible 0+
@@ -37,7 +37,7 @@ request
     startOffset  int64
   deletedTopics  []uuid
   deleteAll      bool
-  copyRound      int64   tag 0   # of the mirror link that sends copies. Since format version 8
+  copyRound      int64   tag 0   # of the mirror link that sends copies
   copies         []Copy  tag 1   # progress from the link's source. A request with copies has no other changes
     topicId      uuid
     partition    int32
@@ -58,4 +58,4 @@ response
     finishedCount  int64
     state          bytes? = null tag 0   # a ShareSnapshotValue, if asked for
   usedTopics       []uuid tag 0   # they took no copies, because this cluster has used the group's state in them
-  tookStates       bool tag 1     # it stores more of a copy than the start offset, unlike release 0.7.0
+  tookStates       bool tag 1     # always true; a link of release 0.8.0 warns without it

@@ -1,6 +1,6 @@
 # A partition's leader asks what became of transactions that have been open in its log for long. The log knows only
 # producer ids, which do not tell the coordinator, so the leader asks every broker that leads a part of
-# __transaction_state. Format version 2.
+# __transaction_state.
 api 32040 TransactionOutcomes versions 0 flexible 0+
 
 request

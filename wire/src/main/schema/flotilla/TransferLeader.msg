@@ -5,8 +5,7 @@ request
   topicId       uuid
   partition     int32
   target        int32      # node id of the replica that is to lead
-  probe         bool  tag 0   # sent to the target instead: REPLICA_NOT_AVAILABLE if it should not lead now. An older broker
-                              # takes this for a transfer to itself, and refuses with another error
+  probe         bool  tag 0   # sent to the target instead: REPLICA_NOT_AVAILABLE if it should not lead now
   reason        string tag 1  # for the log
 
 response

@@ -11,7 +11,7 @@ request
     topics                   []Topic
       name                   string
       partitions             []int32
-    markerTerm               int32          = -1 tag 10000   # the highest coordinator epoch of the producer's markers, if each partition has one; not in Kafka. Since format version 5
+    markerTerm               int32          = -1 tag 10000   # the highest coordinator epoch of the producer's markers, if each partition has one; not in Kafka
   v3AndBelowTransactionalId  string         0-3
   v3AndBelowProducerId       int64          0-3
   v3AndBelowProducerEpoch    int16          0-3

@@ -13,11 +13,11 @@ data OffsetCommitValue versions 0-4 flexible 4+
   commitTimestamp  int64
   expireTimestamp  int64   1  = -1 ignorable
   topicId          uuid    4+ tag 0 ignorable
-  copyRound        int64   4+ tag 10000 ignorable   # the round in which a mirror link wrote it, or 0; not in Kafka. Since format version 4
-  handover         int64   4+ = -1 tag 10001 ignorable   # the last offset that a link copied before a client committed here; not in Kafka. Since format version 5
+  copyRound        int64   4+ tag 10000 ignorable   # the round in which a mirror link wrote it, or 0; not in Kafka
+  handover         int64   4+ = -1 tag 10001 ignorable   # the last offset that a link copied before a client committed here; not in Kafka
   replaced         int64   4+ = -1 tag 10002 ignorable   # the offset before the seek of a paused group that wrote this one; not in Kafka
-  safeOffset       int64   4+ = -1 tag 10003 ignorable   # of a copied offset: where a failover resumes, if that is earlier; not in Kafka. Since format version 8
-  safeMetadata     string  4+ tag 10004 ignorable   # what the group committed with that offset; not in Kafka. Since format version 8
+  safeOffset       int64   4+ = -1 tag 10003 ignorable   # of a copied offset: where a failover resumes, if that is earlier; not in Kafka
+  safeMetadata     string  4+ tag 10004 ignorable   # what the group committed with that offset; not in Kafka
   partitionTerm    int32   4+ tag 10005 ignorable   # the partition's term when the offset was stored; negated if it had no leader; or 0; not in Kafka
   topicPartitions  int32   4+ tag 10006 ignorable   # partitions from this number on were added while the group read the topic, or 0; not in Kafka
 
@@ -40,4 +40,4 @@ data GroupMetadataValue versions 0-4 flexible 4+
     sessionTimeout       int32
     subscription         bytes
     assignment           bytes
-  paused                 bool      4+ tag 10000 ignorable   # a pause emptied the assignments; not in Kafka. Since format version 6
+  paused                 bool      4+ tag 10000 ignorable   # a pause emptied the assignments; not in Kafka

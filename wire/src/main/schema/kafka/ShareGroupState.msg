@@ -20,6 +20,6 @@ data ShareSnapshotValue versions 0 flexible 0+
     deliveryState        int8
     deliveryCount        int16
   topicPartitions        int32    tag 10000   # how many the topic had when this state was created, or 0; not in Kafka
-  copyRound              int64    tag 10001   # of the mirror link that copied this state, or 0; not in Kafka. Since format version 8
+  copyRound              int64    tag 10001   # of the mirror link that copied this state, or 0; not in Kafka
   newest                 bytes?   = null tag 10002   # of a copied state: the source's later one, as a ShareSnapshotValue; not in Kafka
   partitionTerm          int32    tag 10003   # the partition's term when the state was read or set; negated if it had no leader; or 0; not in Kafka

@@ -1,5 +1,5 @@
 # A member of a streams group uploads the graph of its application's processors (KIP-1331).
-# The coordinator stores the request as the value of key type 10000 in __consumer_offsets, from format version 4 on.
+# The coordinator stores the request as the value of key type 10000 in __consumer_offsets.
 api 93 StreamsGroupTopologyDescriptionUpdate versions 0 flexible 0+
 
 request

@@ -18,6 +18,6 @@ data TransactionLogValue versions 0-1 flexible 1+
   transactionLastUpdateTimestampMs  int64
   transactionStartTimestampMs       int64
   clientTransactionVersion          int16     1+ tag 2
-  reservedPartitions                []Reserved  1+ tag 10000   # may have batches of the ongoing or next transaction; not in Kafka. Since format version 5
+  reservedPartitions                []Reserved  1+ tag 10000   # may have batches of the ongoing or next transaction; not in Kafka
     topic                           string
     partitionIds                    []int32

@@ -71,7 +71,6 @@ import io.flotilla.broker.table.Tables;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.remote.ObjectStoreException;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AddressTicketResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -463,10 +462,7 @@ public final class Broker {
     /** Like {@link #vouchForAddress}, and the connection, which must be on an SSL listener, acts as this user. */
     public CompletableFuture<Void> vouchForUser(
             AddressTicketResponse ticket, String address, String user, long timeoutMs) {
-        return image().features().allows(FormatGate.CERTIFICATE_LOGINS)
-                ? listener.tickets().vouch(ticket, address, user, timeoutMs)
-                : CompletableFuture.failedFuture(new IllegalStateException(
-                        "a login by certificate needs flotilla.version 4; finish the upgrade"));
+        return listener.tickets().vouch(ticket, address, user, timeoutMs);
     }
 
     CompletableFuture<String> stopReason() {

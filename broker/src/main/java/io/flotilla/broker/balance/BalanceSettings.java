@@ -7,7 +7,6 @@ import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.wire.format.FormatGate;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,7 +35,7 @@ public record BalanceSettings(
         boolean enabled = Objects.requireNonNullElse(
                 layers.value(BalanceProperties.AUTO_REPLICA_REBALANCE), image.balancesByDefault());
         return new BalanceSettings(
-                enabled && image.features().allows(FormatGate.BALANCER),
+                enabled,
                 layers.value(BalanceProperties.AUTO_LEADER_REBALANCE)
                         ? layers.value(BalanceProperties.LEADER_IMBALANCE_PERCENTAGE)
                         : NEVER,
@@ -46,10 +45,7 @@ public record BalanceSettings(
                         .orElse(BalanceProperties.defaultMoves(image.brokers().size())),
                 layers.value(StorageProperties.MIN_FREE_BYTES),
                 layers.value(BalanceProperties.DISK_CEILING_PERCENT),
-                // An older metadata leader would undo it.
-                image.features().allows(FormatGate.LEADER_PREFERENCE)
-                        ? layers.value(BalanceProperties.LEADERS_PREFERENCE)
-                        : LeaderPreference.NONE);
+                layers.value(BalanceProperties.LEADERS_PREFERENCE));
     }
 
     LeaderPreference preferenceOf(TopicInfo topic) {

@@ -96,7 +96,6 @@ public final class Candidates {
         return disks.describe(broker, partitions).thenApply(dirs -> {
             Map<String, Grade> grades = new HashMap<>();
             for (LogDir dir : dirs) {
-                // Below format version 6, the flag is all that a peer tells of its verdict.
                 Grade grade = grade(
                         dir.usableBytes(),
                         !dir.isSlow()

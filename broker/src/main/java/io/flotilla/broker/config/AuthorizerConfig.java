@@ -4,7 +4,6 @@ import io.flotilla.broker.config.listeners.ListenerConfig;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.security.Principal;
-import io.flotilla.wire.format.FormatGate;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -37,15 +36,11 @@ public final class AuthorizerConfig {
     }
 
     /** Returns why ACLs for groups have no effect on this broker's clients, or null if they have. */
-    public static @Nullable String groupsProblem(BrokerConfig config, int formatVersion) {
-        if (!readsGroups(config)) {
-            return "no listener with OAUTHBEARER has " + SaslProperties.GROUPS_CLAIM
-                    + ", and a group's denial applies to every token until one has";
-        }
-        return !FormatGate.PRINCIPAL_GROUPS.isOpenAt(formatVersion)
-                ? "groups need flotilla.version " + FormatGate.PRINCIPAL_GROUPS.since() + ", and the cluster is at "
-                        + formatVersion
-                : null;
+    public static @Nullable String groupsProblem(BrokerConfig config) {
+        return readsGroups(config)
+                ? null
+                : "no listener with OAUTHBEARER has " + SaslProperties.GROUPS_CLAIM
+                        + ", and a group's denial applies to every token until one has";
     }
 
     /** Returns the file of the audit log, or null if the broker keeps none. */

@@ -41,11 +41,9 @@ public final class DeadLetterTopics {
         Setting prefix = layers.settings(ShareProperties.DEAD_LETTER_PREFIX).get(0);
         boolean aclsDecide =
                 prefix.source() == ConfigSource.DEFAULT_CONFIG && layers.value(AuthorizerProperties.AUTHORIZER) != null;
-        FormatGate gate = FormatGate.AUTHORIZED_DEAD_LETTERS;
         String start = layers.value(ShareProperties.DEAD_LETTER_PREFIX);
-        if (!topic.startsWith(start) && !(aclsDecide && gate.isOpenAt(formatVersion))) {
-            return "its name must start with '" + start + "' (" + prefix.name() + ")"
-                    + (aclsDecide ? " until the cluster reaches flotilla.version " + gate.since() : "");
+        if (!topic.startsWith(start) && !aclsDecide) {
+            return "its name must start with '" + start + "' (" + prefix.name() + ")";
         }
         if (configs == null) {
             return null;

@@ -28,7 +28,7 @@ public final class ImplicitSettings {
         return names == null ? List.of() : List.of(names.split(",", -1));
     }
 
-    /** Makes these settings implicit too, as far as the topic has them. Needs format version 6. */
+    /** Makes these settings implicit too, as far as the topic has them.  */
     public static void add(Map<String, String> topic, Collection<String> names) {
         String all = Stream.concat(of(topic).stream(), names.stream())
                 .filter(topic::containsKey)

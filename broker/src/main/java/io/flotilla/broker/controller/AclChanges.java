@@ -4,7 +4,6 @@ import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataSize;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
@@ -12,7 +11,6 @@ import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.AclFilter;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreateAclsResponse;
@@ -86,11 +84,6 @@ public final class AclChanges {
     }
 
     private void add(Acl acl, int requested) {
-        if (!state.features.allows(FormatGate.ACLS)) {
-            throw new Refusal(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "ACLs need " + Feature.FORMAT.title() + " 2. Finish the upgrade of all brokers first");
-        }
         if (requested > MAX_CHANGES) {
             throw new Refusal(ErrorCode.POLICY_VIOLATION, "One request can create at most " + MAX_CHANGES + " ACLs");
         }

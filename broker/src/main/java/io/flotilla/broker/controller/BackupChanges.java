@@ -25,7 +25,7 @@ public final class BackupChanges {
         this.random = random;
     }
 
-    /** Gives the cluster its backup id, unless it has one. Needs format version 5. */
+    /** Gives the cluster its backup id, unless it has one.  */
     public Outcome<Void> assignBackupId() {
         return image.backupId().equals(ZERO_UUID)
                 ? write(identity().backupId(Identifiers.random(random)).build())

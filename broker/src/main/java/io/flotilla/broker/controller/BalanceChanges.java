@@ -1,6 +1,5 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Assignment;
@@ -59,14 +58,6 @@ public final class BalanceChanges {
      * @param planned the response if the request is accepted
      */
     public Outcome<RebalanceResponse> requestRebalance(boolean dryRun, boolean unpin, RebalanceResponse planned) {
-        try {
-            BrokerStates.requireFormat(state);
-        } catch (Refusal refusal) {
-            return Outcome.read(RebalanceResponse.builder()
-                    .errorCode(refusal.code())
-                    .errorMessage(refusal.getMessage())
-                    .build());
-        }
         List<MachineRecord> records = new ArrayList<>(unpin ? Pins.unpinAll(state) : List.of());
         records.addAll(progress(true, state.balance.copying()));
         return Outcome.ofMany(dryRun ? List.of() : records, planned);

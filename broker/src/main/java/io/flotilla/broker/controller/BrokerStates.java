@@ -7,7 +7,6 @@ import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.ClusterBrokerStateRecord;
@@ -52,7 +51,6 @@ final class BrokerStates {
         if (wanted == current) {
             return List.of();
         }
-        requireFormat(state);
         if (request.expectedState() >= 0 && parse(request.expectedState()) != current) {
             throw new Refusal(
                     ErrorCode.INVALID_REQUEST,
@@ -69,16 +67,6 @@ final class BrokerStates {
                     ErrorCode.INVALID_REQUEST, "Broker " + broker + " is being decommissioned; cancel that first");
         }
         return List.of(RecordType.encode(new ClusterBrokerStateRecord(broker, wanted.code())));
-    }
-
-    /** Refuses unless every broker can read the balancer's records. */
-    static void requireFormat(MetadataState state) {
-        if (!state.features.allows(FormatGate.BALANCER)) {
-            throw new Refusal(
-                    ErrorCode.INVALID_REQUEST,
-                    "This needs flotilla.version=%d, and the cluster is at %d; upgrade all brokers and raise the level first"
-                            .formatted(FormatGate.BALANCER.since(), state.features.formatVersion()));
-        }
     }
 
     private static BrokerState parse(byte code) {

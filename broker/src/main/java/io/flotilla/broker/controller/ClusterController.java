@@ -25,7 +25,6 @@ import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.log.model.LogId;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
@@ -194,8 +193,7 @@ public final class ClusterController implements StateMachine {
 
     private Outcome<Void> pauseCleanup() {
         var pause = new ClusterConfigRecord(ConfigResource.BROKER, "", LogProperties.CLEANUP_PAUSED.name(), "true");
-        boolean isKnown = state.features.allows(FormatGate.CLEANUP_PAUSE);
-        return new Outcome<>(isKnown ? List.of(RecordType.encode(pause)) : List.of(), null);
+        return new Outcome<>(List.of(RecordType.encode(pause)), null);
     }
 
     /** Appends a snapshot if {@link MetadataLoader#isSnapshotDue one is due}. First drops the objects that the image has too. */

@@ -13,7 +13,6 @@ import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.controller.rules.NewSettings;
 import io.flotilla.broker.controller.rules.OmittedSettings;
-import io.flotilla.broker.controller.rules.ProtectionRules;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.SubscriptionRules;
 import io.flotilla.broker.controller.rules.TableClaims;
@@ -29,7 +28,6 @@ import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.ExplicitReset;
 import io.flotilla.wire.message.AlterConfigsRequest;
@@ -204,11 +202,10 @@ final class ConfigChanges {
                     if (!verbatim) {
                         checkHostLimits(resource, after);
                     }
-                    TopicPolicy.checkRules(resource, after, state.features);
-                    new TieringRules(layers, state.features).checkBrokers(before, after);
+                    TopicPolicy.checkRules(resource, after);
+                    new TieringRules(layers).checkBrokers(before, after);
                 }
             }
-            ProtectionRules.check(after, state.features);
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
             growth.admit(resource, before, after);
@@ -234,7 +231,7 @@ final class ConfigChanges {
             throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + name + "' does not exist");
         }
         checkSchemasTopic(name, before, after);
-        new TieringRules(layers, state.features).check(name, before, after);
+        new TieringRules(layers).check(name, before, after);
         ValidationRules validation = new ValidationRules(state, layers);
         validation.check(after);
         validation.requireRegistry(before, after);
@@ -290,12 +287,6 @@ final class ConfigChanges {
         if (groupId.isEmpty()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "The group id must not be empty");
         }
-        if (!state.features.allows(FormatGate.GROUP_SETTINGS)) {
-            throw new Refusal(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "Group configuration needs format version 3, and the cluster is at "
-                            + state.features.formatVersion());
-        }
         SortedMap<String, String> configs = state.groupConfigs.get(groupId);
         if (configs == null && state.groupConfigs.size() >= MAX_CONFIGURED_GROUPS) {
             throw new Refusal(
@@ -316,7 +307,7 @@ final class ConfigChanges {
             wanted.put(entry.name(), given(entry.name(), entry.value()));
         }
         ConfigResource resource = resource(asked);
-        OmittedSettings.keep(resource, current(resource), wanted, new HashSet<>(wanted.keySet()), state.features);
+        OmittedSettings.keep(resource, current(resource), wanted, new HashSet<>(wanted.keySet()));
         return wanted;
     }
 
@@ -349,7 +340,7 @@ final class ConfigChanges {
                             "Unknown operation %d on configuration %s".formatted(entry.configOperation(), name));
             }
         }
-        OmittedSettings.keep(resource, current(resource), wanted, decided, state.features);
+        OmittedSettings.keep(resource, current(resource), wanted, decided);
         return wanted;
     }
 

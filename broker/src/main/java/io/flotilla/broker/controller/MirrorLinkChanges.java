@@ -3,7 +3,6 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -32,9 +31,6 @@ import org.pcollections.TreePSet;
 /** Changes a mirror link, or the stage of its topics, as an operator asks. Made for one request, whose changes are atomic. */
 @NullMarked
 public final class MirrorLinkChanges {
-    /** The refusal of a cluster whose format is too old. */
-    public static final String NEEDS_UPGRADE = "Mirroring needs " + Feature.FORMAT.title() + " "
-            + FormatGate.MIRRORING.since() + ". Finish the upgrade of all brokers first";
 
     private static final int MAX_LINKS = 32;
 
@@ -125,9 +121,6 @@ public final class MirrorLinkChanges {
         AlterMirrorResponse.Builder response =
                 AlterMirrorResponse.builder().sourceClusterId(link == null ? null : link.sourceClusterId());
         try {
-            if (!state.features.allows(FormatGate.MIRRORING)) {
-                throw new Refusal(ErrorCode.UNSUPPORTED_VERSION, NEEDS_UPGRADE);
-            }
             response.topics(change.get()).warnings(warnings);
             return new Outcome<>(
                     request.dryRun()
@@ -268,33 +261,17 @@ public final class MirrorLinkChanges {
     }
 
     private List<String> promote(MirrorLink link, List<MirrorTopic> topics, boolean allowSplitGroups, boolean hold) {
-        if (hold && !state.features.allows(FormatGate.HELD_PROMOTIONS)) {
-            throw new Refusal(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "Holding a promotion needs format version " + FormatGate.HELD_PROMOTIONS.since()
-                            + "; finish the upgrade, or stop the producers and promote");
-        }
         if (link.paused()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "Link " + link.name() + " is paused; resume it, or fail over");
         }
-        return move(
-                topics,
-                MirrorStage.DRAINING,
-                allowSplitGroups && state.features.allows(FormatGate.SPLIT_MIRROR_GROUPS),
-                hold);
+        return move(topics, MirrorStage.DRAINING, allowSplitGroups, hold);
     }
 
     private List<String> failOver(String name, List<MirrorTopic> topics) {
         MirrorLink link = state.mirrors.link(name);
-        if (link != null && link.groups() != null) {
-            if (!state.features.allows(FormatGate.SAFE_MIRROR_OFFSETS)) {
-                warnings.add(
-                        "Groups keep their newest offsets, so they skip the input whose output was not copied. A failover rewinds them from format version "
-                                + FormatGate.SAFE_MIRROR_OFFSETS.since() + " on");
-            } else if (!Set.copyOf(topics).containsAll(unpromoted(name))) {
-                warnings.add(
-                        "Groups are rewound only in the selected topics; fail over an application's input together with its output");
-            }
+        if (link != null && link.groups() != null && !Set.copyOf(topics).containsAll(unpromoted(name))) {
+            warnings.add(
+                    "Groups are rewound only in the selected topics; fail over an application's input together with its output");
         }
         return move(topics, MirrorStage.OPENING, false, false);
     }

@@ -4,7 +4,6 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
-import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.budget.ReplicaCapacity;
@@ -29,7 +28,6 @@ import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import io.flotilla.wire.message.ClusterAclRecord;
@@ -207,15 +205,11 @@ public final class MirrorUpdates {
     /** A reconciler that took the source's defaults for the topic's own settings would reset them, and could shorten the retention. */
     private Map<String, String> settingsOf(MirroredSettings source, Map<String, String> current) {
         Map<String, String> wanted = source.appliedTo(current);
-        if (state.features.allows(FormatGate.SETTINGS_OF_FORMAT_6)) {
-            List<String> implicit = new ArrayList<>(ImplicitSettings.of(current));
-            implicit.removeAll(source.copied().keySet());
-            implicit.addAll(source.defaults());
-            wanted.remove(ImplicitSettings.NAME);
-            ImplicitSettings.add(wanted, implicit);
-        } else {
-            RetentionHold.NAMES.forEach(wanted::remove);
-        }
+        List<String> implicit = new ArrayList<>(ImplicitSettings.of(current));
+        implicit.removeAll(source.copied().keySet());
+        implicit.addAll(source.defaults());
+        wanted.remove(ImplicitSettings.NAME);
+        ImplicitSettings.add(wanted, implicit);
         return wanted;
     }
 

@@ -3,7 +3,6 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ClusterPinRecord;
 import java.util.List;
 import java.util.UUID;
@@ -15,13 +14,13 @@ import org.jspecify.annotations.NullMarked;
 final class Pins {
     private Pins() {}
 
-    /** Returns the record that pins consecutive partitions; none if they are pinned or the format version has no pins. */
+    /** Returns the record that pins consecutive partitions; none if they are pinned. */
     static List<MachineRecord> pin(MetadataState state, UUID topicId, int first, int count) {
         List<Integer> partitions = IntStream.range(first, first + count)
                 .filter(partition -> !state.balance.isPinned(topicId, partition))
                 .boxed()
                 .toList();
-        return partitions.isEmpty() || !state.features.allows(FormatGate.BALANCER)
+        return partitions.isEmpty()
                 ? List.of()
                 : List.of(RecordType.encode(new ClusterPinRecord(topicId, partitions, true)));
     }

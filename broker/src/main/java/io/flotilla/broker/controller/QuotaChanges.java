@@ -11,7 +11,6 @@ import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.QuotaTable;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterClientQuotasResponse;
@@ -84,11 +83,6 @@ public final class QuotaChanges {
     }
 
     private void alter(QuotaEntity entity, List<AlterClientQuotasRequest.Op> ops) {
-        if (!FormatGate.QUOTAS.isOpenAt(state.features.formatVersion())) {
-            throw new Refusal(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "Quotas need flotilla.version 2; finish the upgrade of the cluster first");
-        }
         if (!seen.add(entity)) {
             throw Duplicates.refusal("entity " + entity);
         }

@@ -11,7 +11,6 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.Counts;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
@@ -253,8 +252,7 @@ final class Reassignments {
         }
         Assignment now = topic.assignments().get(partition);
         if (request.recoveryTerm() != 0) {
-            if (request.recoveryTerm() > now.recoveryTerm()
-                    && state.features.allows(FormatGate.FORCED_RECOVERY_RECORDS)) {
+            if (request.recoveryTerm() > now.recoveryTerm()) {
                 records.add(
                         RecordType.encode(new ClusterRecoveryRecord(topic.id(), partition, request.recoveryTerm())));
             }

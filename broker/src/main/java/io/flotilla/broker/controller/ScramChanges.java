@@ -11,7 +11,6 @@ import io.flotilla.broker.metadata.MetadataSize;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.security.ScramUsers;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;
@@ -91,10 +90,6 @@ final class ScramChanges {
     }
 
     private List<Message> decide(String name, UserChanges changes) {
-        require(
-                state.features.allows(FormatGate.SCRAM_USERS),
-                ErrorCode.UNSUPPORTED_VERSION,
-                "Users need flotilla.version 2; finish the upgrade of all brokers first");
         require(
                 !name.isEmpty() && name.length() <= MAX_NAME_LENGTH,
                 ErrorCode.UNACCEPTABLE_CREDENTIAL,

@@ -267,9 +267,8 @@ final class TopicCreation {
             configs.put(entry.name(), entry.value());
         }
         rules.checkTopic(configs, layers);
-        ProtectionRules.check(configs, state.features);
-        ProtectionRules.addDefault(topic.name(), configs, layers, state.features);
-        new TieringRules(layers, state.features).check(topic.name(), Map.of(), configs);
+        ProtectionRules.addDefault(topic.name(), configs, layers);
+        new TieringRules(layers).check(topic.name(), Map.of(), configs);
         ValidationRules validation = new ValidationRules(state, layers);
         validation.check(configs);
         if (!restoring) {

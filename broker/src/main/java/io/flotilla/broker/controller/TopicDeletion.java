@@ -20,7 +20,6 @@ import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
@@ -136,15 +135,13 @@ final class TopicDeletion {
     }
 
     private boolean keepsObjects(TopicInfo topic) {
-        Tiering tiering = Tiering.of(topic.configs(), layers);
-        return state.features.allows(FormatGate.DELAYED_OBJECT_DELETION) && tiering.delaysDeletion();
+        return Tiering.of(topic.configs(), layers).delaysDeletion();
     }
 
     /** A topic that is not tiered now may have been a moment ago. */
     private boolean mayHaveObjects(TopicInfo topic) {
         String tiered = topic.configs().getOrDefault(TopicProperties.REMOTE_STORAGE.name(), "false");
-        return state.features.allows(FormatGate.TIERED_STORAGE)
-                && (hasObjectStore || Boolean.parseBoolean(tiered.trim()));
+        return hasObjectStore || Boolean.parseBoolean(tiered.trim());
     }
 
     private TopicInfo find(String name, UUID id) {

@@ -7,7 +7,6 @@ import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.MetadataCache;
-import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.request.Gatekeeper;
@@ -16,19 +15,15 @@ import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.audit.AuditFile;
 import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.broker.security.audit.ChangeLog;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Authorization by ACLs and the audit log. The ACL APIs are among the controller's and the describing handlers. */
 @NullMarked
 final class AuthorizationComponent implements Component {
-    private static final Logger LOG = LoggerFactory.getLogger(AuthorizationComponent.class);
     private static final long MAX_AUDIT_FILE_BYTES = 64 << 20;
 
     private final BrokerConfig config;
@@ -39,7 +34,6 @@ final class AuthorizationComponent implements Component {
     private final @Nullable Authorizer authorizer;
     private final Gatekeeper gatekeeper;
     private volatile boolean loaded;
-    private volatile boolean warnedOfGroups;
 
     AuthorizationComponent(
             BrokerConfig config, Environment environment, Metrics metrics, MetadataCache metadata, long incarnation) {
@@ -66,8 +60,7 @@ final class AuthorizationComponent implements Component {
                 ? new Authorizer(
                         AuthorizerConfig.superUsers(config),
                         config.get(AuthorizerProperties.ALLOW_UNPROTECTED),
-                        this::acls,
-                        () -> metadata.image().features().allows(FormatGate.PRINCIPAL_GROUPS))
+                        this::acls)
                 : null;
         this.gatekeeper = new Gatekeeper(authorizer, new ChangeLog(audit(), environment.clock()));
     }
@@ -109,21 +102,6 @@ final class AuthorizationComponent implements Component {
             } catch (IOException e) {
                 throw new IOException("Cannot write audit.log.file " + named + ": " + e, e);
             }
-        }
-    }
-
-    @Override
-    public void metadataChanged(MetadataImage image) {
-        int format = image.features().formatVersion();
-        // Every new cluster passes through version 1, which has no ACLs.
-        if (!warnedOfGroups
-                && FormatGate.ACLS.isOpenAt(format)
-                && !FormatGate.PRINCIPAL_GROUPS.isOpenAt(format)
-                && AuthorizerConfig.readsGroups(config)) {
-            warnedOfGroups = true;
-            LOG.warn(
-                    "ACLs for groups neither allow nor deny until the upgrade is finished: {}",
-                    AuthorizerConfig.groupsProblem(config, format));
         }
     }
 

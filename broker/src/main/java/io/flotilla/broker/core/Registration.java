@@ -98,8 +98,7 @@ public final class Registration {
 
     /**
      * Whether the cluster knows this process and its log directories. A request that an earlier process of this broker made may
-     * have arrived late and have undone the registration; a directory may have failed since. A metadata leader of
-     * format version 1 records no feature levels and no endpoints, so this broker asks until a newer one leads.
+     * have arrived late and have undone the registration; a directory may have failed since.
      */
     private boolean isAsItIs() {
         MetadataImage image = parts.metadata().image();

@@ -49,7 +49,7 @@ public final class Fitness implements Liveness {
         return last.isFit() || isInMinority() ? last : last.filter(problem -> problem.reason() != Reason.MINORITY);
     }
 
-    /** Any broker's verdict. A broker that has reported none, such as a dead one or one below format version 6, counts as fit. */
+    /** Any broker's verdict. A broker that has reported none, such as a dead one, counts as fit. */
     public Verdict verdictOf(int broker) {
         if (broker == nodeId) {
             return verdict();

@@ -8,7 +8,7 @@ import io.flotilla.wire.message.DescribeLogDirsResponse.LogDir;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks other brokers about their log directories, at any format version. Thread-safe. */
+/** Asks other brokers about their log directories. Thread-safe. */
 public final class PeerDisks {
     private static final long TIMEOUT_MS = 2_000;
     private static final short VERSION = 4;

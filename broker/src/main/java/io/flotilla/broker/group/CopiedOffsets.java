@@ -16,7 +16,6 @@ import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.resume.Progress;
 import io.flotilla.broker.resume.SafeOffset;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import java.util.ArrayList;
@@ -132,9 +131,8 @@ final class CopiedOffsets {
 
     /** Returns the {@linkplain CommittedOffset#handover handover} to store with a client's commit. */
     long handover(OffsetTable table, TopicPartition partition) {
-        MetadataImage image = metadata.get();
-        MirrorTopic mirror = image.mirrors().topic(partition.topicId());
-        if (mirror == null || !image.features().allows(FormatGate.SPLIT_MIRROR_GROUPS)) {
+        MirrorTopic mirror = metadata.get().mirrors().topic(partition.topicId());
+        if (mirror == null) {
             return CommittedOffset.NO_HANDOVER;
         }
         CommittedOffset before = table.get(partition.topic(), partition.partition());
@@ -147,9 +145,6 @@ final class CopiedOffsets {
 
     /** Whether the group has made progress at the source that {@link #copy} no longer takes. */
     boolean isAhead(CopyGroupOffsetsRequest.Group source) {
-        if (!metadata.get().features().allows(FormatGate.SPLIT_MIRROR_GROUPS)) {
-            return false;
-        }
         String id = source.groupId();
         // A group that was deleted here after the promotion leaves its old offsets at the source.
         long unknown = source.active() ? 0 : Long.MAX_VALUE;

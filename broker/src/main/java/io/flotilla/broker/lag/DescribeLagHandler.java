@@ -60,8 +60,7 @@ public final class DescribeLagHandler implements Handler<DescribeLagRequest, Des
     private void add(List<Commit> commits, Map<Position, Lag> lags, List<Partition> partitions) {
         for (Commit commit : commits) {
             Lag lag = lags.get(commit.position());
-            // A leader of an older release does not tell its log's extent.
-            if (lag != null && lag.extent().endOffset() >= 0) {
+            if (lag != null) {
                 partitions.add(describe(commit, lag));
             }
         }

@@ -6,7 +6,6 @@ import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.ControllerClient;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
@@ -174,9 +173,6 @@ public final class LagProbe {
 
     private SortedMap<Integer, List<Position>> byLeader(Set<Position> positions) {
         SortedMap<Integer, List<Position>> byLeader = new TreeMap<>();
-        if (!view.image().features().allows(FormatGate.LAG_PROBES)) {
-            return byLeader;
-        }
         for (Position position : positions) {
             LeaderTable.Leader leader = leaders.leader(position.partition());
             if (leader != null && view.isAlive(leader.brokerId())) {
@@ -214,7 +210,6 @@ public final class LagProbe {
         return new MeasureLagRequest.Position(
                 position.partition().topicId(),
                 position.partition().partition(),
-                // A leader of an older release ignores sinceMs, and finds no lag here.
                 position.isCommitted() ? position.offset() : Long.MAX_VALUE,
                 timestamps,
                 position.shareGroup(),

@@ -42,7 +42,6 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
             if (!commit.position().isCommitted()) {
                 return log.firstOffset() < 0 ? -1 : log.endOffset() - log.firstOffset();
             }
-            // A leader of an older release counts only offsets.
             long unfinished = Math.max(0, lag.records() - commit.finished());
             return log.firstOffset() < 0 ? unfinished : Math.min(unfinished, log.endOffset() - log.firstOffset());
         }

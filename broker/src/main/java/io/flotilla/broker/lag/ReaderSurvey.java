@@ -12,7 +12,6 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PartitionReaders;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ControllerClient;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListReadersRequest;
@@ -71,9 +70,6 @@ public final class ReaderSurvey implements PartitionReaders {
 
     @Override
     public CompletableFuture<Map<String, Long>> positions(ReplicaView replica, long dueOffset) {
-        if (!view.image().features().allows(FormatGate.READER_SURVEYS)) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
         long startNanos = clock.nanoTime();
         Question question = new Question(replica, dueOffset, new CompletableFuture<>());
         loop.execute(() -> enqueue(question));

@@ -14,7 +14,6 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.upkeep.Slices;
 import io.flotilla.raft.core.QuorumView;
 import io.flotilla.raft.core.Role;
-import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,8 +93,7 @@ public final class CatchUp {
     private Stream<Replica> suspects() {
         MetadataImage image = cluster.image();
         Inputs now = new Inputs(image, cluster.aliveBrokers(image), leaders.announcements(), replicas.groupChanges());
-        // In format version 1 nobody announces that a replica has fallen behind.
-        if (now.equals(checked) && image.features().allows(FormatGate.IN_SYNC_REPORTS)) {
+        if (now.equals(checked)) {
             return outOfSyncSinceNanos.keySet().stream().map(replicas::get).filter(Objects::nonNull);
         }
         checked = now;
@@ -209,7 +207,7 @@ public final class CatchUp {
                 || known.leader().term() != quorum.status().term()) {
             return false;
         }
-        // In format version 1 leaders report no in-sync replicas.
+        // A leader of release 0.8.0 reports no in-sync replicas until it has loaded the metadata.
         return known.inSync() == null
                 ? quorum.hasReachedLeaderCommit()
                 : quorum.status().leaderId() != QuorumView.NO_NODE

@@ -10,7 +10,6 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.raft.quorum.NodeSet;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AssignmentReachedRequest;
@@ -171,9 +170,6 @@ public final class ClusterAssignments implements Assignments {
 
     @Override
     public CompletableFuture<?> recovered(PartitionId partition, int term) {
-        if (!metadata.image().features().allows(FormatGate.FORCED_RECOVERY_RECORDS)) {
-            return CompletableFuture.completedFuture(null);
-        }
         AssignmentReachedRequest request = AssignmentReachedRequest.builder()
                 .topicId(partition.topicId())
                 .partition(partition.partition())

@@ -19,7 +19,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.core.Role;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
@@ -179,10 +178,8 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
 
     /** Delays the answer until the metadata shows the recovery. A partition can be recovered without metadata, so the wait is short. */
     private CompletableFuture<Void> awaitRecord(EventLoop loop, PartitionId id, int term, int polls) {
-        MetadataImage now = image.get();
-        TopicInfo topic = now.topic(id.topicId());
+        TopicInfo topic = image.get().topic(id.topicId());
         if (topic == null
-                || !now.features().allows(FormatGate.FORCED_RECOVERY_RECORDS)
                 || !RecoveryTerms.isRecoveryBetween(
                         topic.assignments().get(id.partition()).recoveryTerm(), term)) {
             return CompletableFuture.completedFuture(null);

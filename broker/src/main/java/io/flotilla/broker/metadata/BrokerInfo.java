@@ -13,7 +13,7 @@ import java.util.List;
  * @param host advertised by its inter-broker listener
  * @param port advertised by its inter-broker listener
  * @param rack the broker's rack, or null
- * @param endpoints its listeners for clients; empty if a broker of format version 1 sent or recorded the registration
+ * @param endpoints its listeners for clients; empty in a registration that release 0.1.0 stored
  */
 public record BrokerInfo(int id, String host, int port, String rack, List<Endpoint> endpoints) {
     /** A broker whose one address serves every listener. */

@@ -1,7 +1,6 @@
 package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.coordinator.MachineRecord;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ClusterSnapshotPartRecord;
 import io.flotilla.wire.record.Record;
 import java.util.ArrayDeque;
@@ -175,7 +174,7 @@ public final class MetadataLoader {
      * @param nowMs milliseconds since the epoch
      */
     public boolean isSnapshotDue(long maxBytes, long maxAgeMs, long nowMs) {
-        if (changedBytes == 0 || !state.features.allows(FormatGate.METADATA_SNAPSHOTS)) {
+        if (changedBytes == 0) {
             return false;
         }
         return changedBytes >= Math.max(maxBytes, snapshotBytes) || (maxAgeMs > 0 && nowMs - firstChangeMs >= maxAgeMs);

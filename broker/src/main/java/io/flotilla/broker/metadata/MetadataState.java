@@ -100,19 +100,18 @@ public final class MetadataState implements Cloneable {
     /** Topic names by their {@link TopicNames#metricForm}, of which two topics must not share one. */
     public HashPMap<String, String> namesByMetricForm = HashTreePMap.empty();
 
-    /** Deleted topics that may still have objects in the object store. Since format version 3. */
+    /** Deleted topics that may still have objects in the object store. */
     TreePSet<UUID> remoteDeletions = TreePSet.empty();
 
-    /** Those of them whose objects must stay, each with the topic that was restored from it, or zero. Since format version 5. */
+    /** Those of them whose objects must stay, each with the topic that was restored from it, or zero. */
     TreePMap<UUID, UUID> keptTopics = TreePMap.empty();
 
-    /** The topics that were restored from the object store, by id. Since format version 3. */
+    /** The topics that were restored from the object store, by id. */
     TreePMap<UUID, ClusterRestoreRecord> restores = TreePMap.empty();
 
-    /** Since format version 4. */
     public Mirrors mirrors = Mirrors.NONE;
 
-    /** The ACLs that existing mirror links copied, each with its link. Since format version 4. */
+    /** The ACLs that existing mirror links copied, each with its link. */
     public TreePMap<Acl, String> mirroredAcls = TreePMap.empty();
 
     public QuotaTable quotas = QuotaTable.EMPTY;
@@ -121,9 +120,9 @@ public final class MetadataState implements Cloneable {
 
     public TreePMap<String, String> clusterConfigs = TreePMap.empty();
     TreePMap<Integer, TreePMap<String, String>> brokerConfigs = TreePMap.empty();
-    /** By group id; no entry is empty. Since format version 3. */
+    /** By group id; no entry is empty. */
     public TreePMap<String, TreePMap<String, String>> groupConfigs = TreePMap.empty();
-    /** The subscriptions to client metrics, by name; no entry is empty. Since format version 4. */
+    /** The subscriptions to client metrics, by name; no entry is empty. */
     public TreePMap<String, TreePMap<String, String>> clientMetrics = TreePMap.empty();
 
     /** Without the upkeep, which each image adds. */

@@ -43,8 +43,7 @@ import io.netty.buffer.ByteBuf;
  * </pre>
  *
  * Numbers are for ever. The messages are defined in {@code ClusterRecords.msg} and {@code ClusterSnapshot.msg}.
- * Format version 1 has types 1 to 10; write any
- * other type, or a newer version of a message, only once {@link FeatureLevels#formatVersion} allows it.
+ * Write a new type, or a newer version of a message, only once {@link FeatureLevels#formatVersion} allows it.
  */
 public enum RecordType {
     CLUSTER_ID(1, ClusterIdRecord.class, ClusterIdRecord.HIGHEST_VERSION, ClusterIdRecord::read),

@@ -79,7 +79,7 @@ public final class TopicLoops {
         return new TopicLoops(loops, extended);
     }
 
-    /** Ties go to the first loop from {@code start} on. Brokers up to 0.7.0 always use that one, so an upgrade changes few loops. */
+    /** Ties go to the first loop from {@code start} on.  */
     private static int leastUsed(int start, int[] led, int[][] hosted) {
         int best = start;
         for (int step = 1; step < led.length; step++) {

@@ -101,7 +101,6 @@ final class GroupEvents implements GroupListener {
             // A fetch may be waiting for this very leader epoch, or may carry an older one.
             waiters.failReads(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
-        shard.announcer().known(replica.id, leader, newTerm);
     }
 
     @Override

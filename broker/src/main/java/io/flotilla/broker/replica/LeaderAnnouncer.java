@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * that comes up gets a full report, which withdraws whatever it does not list; one that a frame was lost for has to come up again.
  *
  * <pre>
- * FRAME   16 | { topic id 16 | partition int32 | term int32 } ...      format version 1: new leaderships only
+ * FRAME   16 | { topic id 16 | partition int32 | term int32 } ...      only received: release 0.8.0 sends it until it has loaded the metadata
  * REPORTS 17 | flags int8 (1 begins a full report, 2 ends it) | { {@link ReplicaReport} } ...
  * </pre>
  */
@@ -62,9 +62,6 @@ final class LeaderAnnouncer implements Shard.LeaderSink, Announcements {
     /** Grows with each change of {@link #own}. On the loop. */
     private long version;
 
-    /** Whether every broker reads {@link #REPORTS}. Written on the loop. */
-    private volatile boolean reporting;
-
     /**
      * @param outbox of the loop; for whom it loses something is told all again ({@link #repeatTo})
      * @param loop on which announcements are gathered
@@ -74,30 +71,6 @@ final class LeaderAnnouncer implements Shard.LeaderSink, Announcements {
         this.leaders = leaders;
         this.outbox = outbox;
         this.loop = loop;
-    }
-
-    /** Sends {@link #REPORTS} from now on, beginning with a full report. Any thread. */
-    void enableReports() {
-        if (reporting) {
-            return;
-        }
-        loop.execute(() -> {
-            if (!reporting) {
-                reporting = true;
-                // Resignations were not noted so far. The full report withdraws them elsewhere.
-                leaders.retainOnly(nodeId, own.keySet());
-                own.values().forEach(report -> report.applyTo(leaders, nodeId));
-                nodes.forEach(this::sendAll);
-            }
-        });
-    }
-
-    @Override
-    public void known(PartitionId partition, int leader, int term) {
-        // What a follower hears could arrive after the leader's report that it has resigned.
-        if (leader >= 0 && !reporting) {
-            leaders.set(partition, leader, term);
-        }
     }
 
     @Override
@@ -131,8 +104,7 @@ final class LeaderAnnouncer implements Shard.LeaderSink, Announcements {
     }
 
     private void update(ReplicaReport report) {
-        ReplicaReport before = current(report.partition());
-        if (report.equals(before)) {
+        if (report.equals(current(report.partition()))) {
             return;
         }
         version++;
@@ -141,15 +113,11 @@ final class LeaderAnnouncer implements Shard.LeaderSink, Announcements {
         } else {
             own.remove(report.partition());
         }
-        if (reporting) {
-            report.applyTo(leaders, nodeId);
+        report.applyTo(leaders, nodeId);
+        if (news.isEmpty()) {
+            loop.execute(this::sendNews);
         }
-        if (reporting || report.term() != before.term() || news.containsKey(report.partition())) {
-            if (news.isEmpty()) {
-                loop.execute(this::sendNews);
-            }
-            news.put(report.partition(), report);
-        }
+        news.put(report.partition(), report);
     }
 
     private void sendNews() {
@@ -175,11 +143,7 @@ final class LeaderAnnouncer implements Shard.LeaderSink, Announcements {
         do {
             int end = Math.min(reports.size(), start + ENTRIES_PER_FRAME);
             int flags = (start == 0 ? BEGINS : 0) | (end == reports.size() ? ENDS : 0);
-            if (reporting) {
-                sendReports(node, reports.subList(start, end), full ? flags : 0);
-            } else {
-                sendLeaderships(node, reports.subList(start, end));
-            }
+            sendReports(node, reports.subList(start, end), full ? flags : 0);
             start = end;
         } while (start < reports.size());
     }
@@ -190,16 +154,6 @@ final class LeaderAnnouncer implements Shard.LeaderSink, Announcements {
             frame.writeByte(REPORTS).writeByte(flags);
             reports.forEach(report -> report.write(frame));
         });
-    }
-
-    private void sendLeaderships(int node, List<ReplicaReport> reports) {
-        List<ReplicaReport> led = reports.stream().filter(ReplicaReport::leads).toList();
-        if (!led.isEmpty()) {
-            outbox.sendFrame(node, 1 + led.size() * ENTRY_BYTES, frame -> {
-                frame.writeByte(FRAME);
-                led.forEach(report -> report.writeLeadership(frame));
-            });
-        }
     }
 
     /** Notes which process of a broker sends. A new one leads nothing that the one before it led. On the loop. */

@@ -71,8 +71,6 @@ public final class Shard {
 
     /** Told what other brokers must know of a replica. Any thread. */
     interface LeaderSink {
-        /** @param leader node id, or -1 when the replica knows none */
-        void known(PartitionId partition, int leader, int term);
 
         /** @param inSync of the replica as leader of this term; empty when it does not lead */
         void inSync(PartitionId partition, int term, NodeSet inSync);

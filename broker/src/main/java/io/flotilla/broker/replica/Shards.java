@@ -217,11 +217,6 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         heartbeats.start();
     }
 
-    /** Announces in-sync replicas, resignations and offline replicas from now on. Needs format version 2. */
-    public void enableReports() {
-        announcer.enableReports();
-    }
-
     /** Announces whether this broker fails to open its replica of a partition. */
     public void setOffline(PartitionId id, boolean offline) {
         announcer.offline(id, offline);

@@ -34,7 +34,7 @@ public final class ShareOffsets {
      *
      * @param startOffset -1 if none is chosen yet
      * @param finishedCount the finished offsets above the start offset
-     * @param state null unless the caller asked for it, and the coordinator is newer than release 0.7.0
+     * @param state null unless the caller asked for it
      */
     public record Position(
             long startOffset,

@@ -174,9 +174,7 @@ final class Admissions {
     /** A reservation only saves time, so it keeps clear of the limits. A record is smaller than its state on the heap. */
     private boolean mayStore(String id, Transaction reserving) {
         long bytes = HeapSize.of(id) + reserving.heapBytes();
-        return services.reservesPartitions().getAsBoolean()
-                && bytes <= maxBatchBytes.getAsInt() / 2
-                && services.heap().isWithinLimit(bytes);
+        return bytes <= maxBatchBytes.getAsInt() / 2 && services.heap().isWithinLimit(bytes);
     }
 
     private <R> Outcome<R> listing(String id, Outcome<R> outcome) {

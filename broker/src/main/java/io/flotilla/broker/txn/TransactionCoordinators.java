@@ -6,8 +6,6 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.internaltopic.Coordinators;
-import io.flotilla.broker.internaltopic.FeatureGate;
-import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
@@ -35,19 +33,16 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
     public static final long MAX_HOLD_MS = 500;
 
     private final TransactionServices services;
-    private final FeatureGate gate;
 
     /** Creates the coordinators; {@code createTopic} requests the topic's creation, is called often and must not block. */
     public TransactionCoordinators(
             TransactionServices services,
-            FeatureGate gate,
             MetadataCache metadata,
             LeaderTable leaders,
             Liveness liveness,
             Runnable createTopic) {
         super(TOPIC, services.clock(), metadata, leaders, liveness, createTopic);
         this.services = services;
-        this.gate = gate;
     }
 
     /** Describes {@link #TOPIC} as the broker's configuration asks for it. Decisions are synced whatever the default for topics is. */
@@ -66,13 +61,6 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
         return new TransactionMachine(partition, term, timers, maxBatchBytes, services);
     }
 
-    /** Also refuses as the {@link FeatureGate} does. */
-    @Override
-    public BrokerInfo coordinator(String transactionalId) {
-        gate.check();
-        return super.coordinator(transactionalId);
-    }
-
     /** Runs a producer's command. The result carries any refusal. */
     public CompletableFuture<TxnResult> run(
             String transactionalId, Function<TransactionMachine, Outcome<TxnResult>> command) {
@@ -84,11 +72,6 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
             String transactionalId, Function<TransactionMachine, Outcome<R>> command, Function<ErrorCode, R> refused) {
         if (transactionalId.isEmpty()) {
             return CompletableFuture.completedFuture(refused.apply(ErrorCode.INVALID_REQUEST));
-        }
-        try {
-            gate.check();
-        } catch (CoordinatorException e) {
-            return CompletableFuture.completedFuture(refused.apply(e.error()));
         }
         return submit(transactionalId, command)
                 .exceptionally(failure -> refused.apply(CoordinatorException.errorOf(failure)));

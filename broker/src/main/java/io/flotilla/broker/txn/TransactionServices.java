@@ -8,19 +8,16 @@ import io.flotilla.wire.record.TransactionMarker;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * What a broker provides to all its {@link TransactionMachine}s.
  *
- * @param reservesPartitions whether every broker understands {@link Transaction#reserved}
  * @param producerIds supplies unused ids; completes on any thread, and is empty if there is none now
  */
 public record TransactionServices(
         TransactionSettings settings,
         TransactionRules rules,
-        BooleanSupplier reservesPartitions,
         StateMemory heap,
         Clock clock,
         Supplier<CompletableFuture<OptionalLong>> producerIds,

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /**
  * Asks a producer's coordinator whether a write may open the transaction in a partition (KIP-890). In the first protocol the client must
@@ -27,7 +26,6 @@ public final class TransactionVerifier {
     private final ClientLoop loop;
     private final TransactionCoordinators coordinators;
     private final BrokerChannel channel;
-    private final BooleanSupplier sendsMarkerTerm;
     private Map<Writer, List<Question>> queued = new LinkedHashMap<>();
 
     /** A producer that writes in a transaction; {@code v2} if its request's version means the second protocol. */
@@ -35,20 +33,15 @@ public final class TransactionVerifier {
 
     private record Question(TxnPartition partition, int markerTerm, CompletableFuture<ErrorCode> answer) {}
 
-    public TransactionVerifier(
-            EventLoop loop,
-            TransactionCoordinators coordinators,
-            BrokerChannel channel,
-            BooleanSupplier sendsMarkerTerm) {
+    public TransactionVerifier(EventLoop loop, TransactionCoordinators coordinators, BrokerChannel channel) {
         this.loop = loop.forClients(TransactionVerifier.class);
         this.coordinators = coordinators;
         this.channel = channel;
-        this.sendsMarkerTerm = sendsMarkerTerm;
     }
 
     /**
      * Returns NONE if the write may proceed. Never fails. Refusals are INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING,
-     * TRANSACTION_ABORTABLE, INVALID_REQUEST and UNSUPPORTED_VERSION; COORDINATOR_NOT_AVAILABLE and, in the second protocol,
+     * TRANSACTION_ABORTABLE and INVALID_REQUEST; COORDINATOR_NOT_AVAILABLE and, in the second protocol,
      * CONCURRENT_TRANSACTIONS ask for a retry.
      */
     public CompletableFuture<ErrorCode> verify(Writer writer, TxnPartition partition, VerificationGuard guard) {
@@ -100,10 +93,10 @@ public final class TransactionVerifier {
     }
 
     /** Returns the latest term of the partitions' markers, or -1 if one has none; see {@link Admissions#isTrustedBy}. */
-    private int markerTerm(List<Question> questions) {
+    private static int markerTerm(List<Question> questions) {
         IntSummaryStatistics terms =
                 questions.stream().mapToInt(Question::markerTerm).summaryStatistics();
-        return terms.getMin() >= 0 && sendsMarkerTerm.getAsBoolean() ? terms.getMax() : -1;
+        return terms.getMin() >= 0 ? terms.getMax() : -1;
     }
 
     private static Map<TxnPartition, ErrorCode> errors(AddPartitionsToTxnResponse response) {

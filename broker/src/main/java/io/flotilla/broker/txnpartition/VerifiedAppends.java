@@ -131,7 +131,6 @@ public final class VerifiedAppends {
                 ProduceResult.failed(
                         version >= ABORTABLE_SINCE ? error : ErrorCode.INVALID_TXN_STATE,
                         "the partition was not added to the transaction");
-            case UNSUPPORTED_VERSION -> ProduceResult.failed(error, "transactions need flotilla.version=2");
             default -> ProduceResult.failed(error, error.message());
         };
     }

@@ -23,10 +23,9 @@ class DeadLetterTopicsTest {
     }
 
     @Test
-    void aclsReplaceTheDefaultPrefixOnceNoOlderBrokerCanLead() {
-        assertThat(problem("sales.dlq", ACLS, 7)).isNull();
-        assertThat(problem("sales.dlq", ACLS, 6)).contains("'dlq.'", "until the cluster reaches flotilla.version 7");
-        assertThat(problem("dlq.sales", ACLS, 6)).isNull();
-        assertThat(problem("sales.dlq", Map.of(), 7)).contains("'dlq.'").doesNotContain("until");
+    void aclsReplaceTheDefaultPrefix() {
+        assertThat(problem("sales.dlq", ACLS, 8)).isNull();
+        assertThat(problem("sales.dlq", Map.of(), 8)).contains("'dlq.'");
+        assertThat(problem("dlq.sales", Map.of(), 8)).isNull();
     }
 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Permissions;
@@ -16,7 +14,6 @@ import io.flotilla.wire.message.CreateAclsResponse;
 import io.flotilla.wire.message.DeleteAclsRequest;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,9 +30,8 @@ class AclChangesTest {
     @ValueSource(strings = {"app.example", "10.0.0.0/33", ""})
     void aHostThatCannotMatchIsRefusedButAStoredOneLoadsAndCanBeDeleted(String host) {
         Controllers controller = Controllers.withBrokers(1);
-        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 4)).toRecord();
         var stored = new ClusterAclRecord(false, TOPIC, "old", LITERAL, "User:bob", host, READ, DENY, null);
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels), RecordType.encode(stored)), 0));
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(stored)), 0));
         var create = new CreateAclsRequest(List.of(creation(host), creation("::1")));
 
         List<CreateAclsResponse.Result> results = controller

@@ -36,7 +36,7 @@ class BalanceChangesTest {
 
         Controllers young = Controllers.withBrokers(1);
         assertThat(young.image().balancesByDefault()).isTrue();
-        assertThat(isAutomatic(young, Map.of())).as("at format version 1").isFalse();
+        assertThat(isAutomatic(young, Map.of())).isTrue();
     }
 
     @Test

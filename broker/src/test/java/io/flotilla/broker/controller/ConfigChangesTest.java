@@ -14,15 +14,9 @@ import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.NewSettings;
 import io.flotilla.broker.controller.rules.SubscriptionRules;
-import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
-import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
@@ -30,7 +24,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,14 +157,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void valuesThatFormatVersion1CannotReadWaitForVersion2() {
-        assertThat(change(TOPIC, "t", op(SET, "retention.bytes", "-2"))).isEqualTo(INVALID_CONFIG);
-        assertThat(change(BROKER, "", op(SET, "log.index.interval.bytes", "0"))).isEqualTo(INVALID_CONFIG);
-
-        ClusterFeaturesRecord version2 =
-                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 2)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(version2)), version2));
-
+    void valuesBelowTheMinimumCountAsTheMinimum() {
         assertThat(change(TOPIC, "t", op(SET, "retention.bytes", "-2"))).isEqualTo(NONE);
         assertThat(change(BROKER, "", op(SET, "log.index.interval.bytes", "0"))).isEqualTo(NONE);
         TopicConfig config = TopicConfig.of(
@@ -182,11 +168,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void groupsAreConfiguredFromFormatVersion3On() {
-        assertThat(change(GROUP, "g", op(SET, "share.auto.offset.reset", "earliest")))
-                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        upgradeToFormat3();
-
+    void aGroupHasItsOwnSettingsUntilTheLastOneGoes() {
         assertThat(change(GROUP, "g", op(SET, "share.auto.offset.reset", "by_duration:PT1M")))
                 .isEqualTo(NONE);
         assertThat(groupConfig("g", Map.of()).delivery().start()).isEqualTo(new ShareStart.ByDuration(60_000));
@@ -209,37 +191,17 @@ class ConfigChangesTest {
         "errors.deadletterqueue.topic.name, a/b"
     })
     void aGroupsValuesAreChecked(String name, String value) {
-        upgradeToFormat3();
         assertThat(change(GROUP, "g", op(SET, name, value))).isEqualTo(INVALID_CONFIG);
     }
 
     @Test
     void aGroupsValueIsClampedToTheBrokersBoundsAndOtherwiseTheBrokersApplies() {
-        upgradeToFormat3();
         change(GROUP, "g", op(SET, "consumer.session.timeout.ms", "60000"));
         change(BROKER, "", op(SET, "group.consumer.assignment.interval.ms", "7"));
 
         Map<String, String> file =
                 Map.of("group.consumer.max.session.timeout.ms", "50000", "group.consumer.heartbeat.interval.ms", "100");
         assertThat(groupConfig("g", file).consumer()).isEqualTo(new GroupConfig.Timing(50_000, 100, 7));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"paused, true", "paused.until.ms, 1000"})
-    void aPauseNeedsFormat6(String name, String value) {
-        upgradeToFormat(5);
-        assertThat(change(GROUP, "g", op(SET, name, value))).isNotEqualTo(NONE);
-        upgradeToFormat(6);
-        assertThat(change(GROUP, "g", op(SET, name, value))).isEqualTo(NONE);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"share.redelivery.backoff.ms", "share.redelivery.backoff.max.ms", "share.delivery.delay.ms"})
-    void aQueuesWaitsNeedFormat5(String name) {
-        upgradeToFormat(4);
-        assertThat(change(GROUP, "g", op(SET, name, "1000"))).isNotEqualTo(NONE);
-        upgradeToFormat(5);
-        assertThat(change(GROUP, "g", op(SET, name, "1000"))).isEqualTo(NONE);
     }
 
     @ParameterizedTest
@@ -252,7 +214,6 @@ class ConfigChangesTest {
         "share.delivery.count.limit, 100, at least 2 .* at most 10 "
     })
     void aRefusalOfAGroupsValueNamesTheAllowedRange(String name, String value, String range) {
-        upgradeToFormat(5);
         change(GROUP, "g", op(SET, "share.redelivery.backoff.ms", "1000"));
         var request = new IncrementalAlterConfigsRequest(List.of(resource(GROUP, "g", op(SET, name, value))), false);
         IncrementalAlterConfigsResponse response = controller.run(machine -> machine.alterConfigs(request));
@@ -266,28 +227,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void settingsThatOlderBrokersDoNotKnowWaitForFormat4() {
-        Supplier<List<ErrorCode>> changes = () -> List.of(
-                change(TOPIC, "t", op(SET, "max.decompressed.message.bytes", "1000")),
-                change(TOPIC, "t", op(SET, "remote.copy.lag.ms", "1000")),
-                change(BROKER, "", op(SET, "log.remote.copy.lag.bytes", "1000")),
-                change(BROKER, "", op(SET, "errors.deadletterqueue.topic.name.prefix", "dead.")),
-                change(ConfigResource.GROUP, "g", op(SET, "share.assignor.offload.enable", "false")));
-        upgradeToFormat3();
-        assertThat(changes.get()).doesNotContain(NONE);
-
-        ClusterFeaturesRecord version4 =
-                controller.image().features().with(Map.of(Feature.FORMAT, 4)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(version4)), version4));
-        assertThat(changes.get()).containsOnly(NONE);
-    }
-
-    @Test
-    void subscriptionsExistFromFormatVersion4OnAndEndWithTheirLastSetting() {
-        upgradeToFormat3();
-        assertThat(change(CLIENT_METRICS, "s", op(SET, "metrics", "a"))).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        upgradeToFormat(4);
-
+    void subscriptionsEndWithTheirLastSetting() {
         assertThat(change(CLIENT_METRICS, "", op(SET, "metrics", "a"))).isEqualTo(INVALID_REQUEST);
         assertThat(change(CLIENT_METRICS, "s", op(APPEND, "metrics", "a"))).isEqualTo(NONE);
         assertThat(change(CLIENT_METRICS, "s", op(APPEND, "metrics", "b"))).isEqualTo(NONE);
@@ -310,13 +250,11 @@ class ConfigChangesTest {
         "match, client_id=a{1000}b{1000}c{1000}, INVALID_CONFIG"
     })
     void aSubscriptionsValuesAreChecked(String name, String value, ErrorCode error) {
-        upgradeToFormat(4);
         assertThat(change(CLIENT_METRICS, "s", op(SET, name, value))).isEqualTo(error);
     }
 
     @Test
     void oneRequestCannotExceedTheLimitOnSubscriptions() {
-        upgradeToFormat(4);
         controller.run(machine -> machine.alterConfigs(IncrementalAlterConfigsRequest.builder()
                 .resources(IntStream.range(0, 300)
                         .mapToObj(i -> resource(CLIENT_METRICS, "s" + i, op(SET, "metrics", "*")))
@@ -326,16 +264,6 @@ class ConfigChangesTest {
         assertThat(controller.image().clientMetrics()).hasSize(SubscriptionRules.MAX_SUBSCRIPTIONS);
         assertThat(change(CLIENT_METRICS, "more", op(SET, "metrics", "*"))).isEqualTo(ErrorCode.POLICY_VIOLATION);
         assertThat(change(CLIENT_METRICS, "s0", op(SET, "metrics", "a"))).isEqualTo(NONE);
-    }
-
-    private void upgradeToFormat3() {
-        upgradeToFormat(3);
-    }
-
-    private void upgradeToFormat(int level) {
-        ClusterFeaturesRecord levels =
-                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, level)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
     }
 
     @Test

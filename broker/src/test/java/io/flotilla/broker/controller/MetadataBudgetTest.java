@@ -303,7 +303,7 @@ class MetadataBudgetTest {
             write(AclRecords.of(acl(user, prefix, Operation.ALL), false));
         }
         return new Permissions(
-                new Authorizer(Set.of(), false, () -> controller.image().acls(), () -> true),
+                new Authorizer(Set.of(), false, () -> controller.image().acls()),
                 new Requester(Principal.user(user), Groups.NONE, "127.0.0.1"),
                 (operation, type, name, group) -> {});
     }

@@ -7,8 +7,6 @@ import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.controller.MirrorUpdates.SourceTopic;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
@@ -26,7 +24,6 @@ import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.Requester;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.ClusterConfigRecord;
@@ -56,9 +53,6 @@ class MirrorChangesTest {
 
     @BeforeEach
     void createLink() {
-        assertThat(create("old", "source").errorCode()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
-        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 4)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), 0));
         assertThat(create("old", "source").errorCode()).isZero();
     }
 
@@ -74,11 +68,8 @@ class MirrorChangesTest {
     }
 
     @Test
-    void aHoldWaitsForItsFormatStopsARoundUnderWayAndYieldsToAFailover() {
+    void aHoldStopsARoundUnderWayAndYieldsToAFailover() {
         mirror("old", "orders");
-        assertThat(act(MirrorAction.HOLD_PROMOTION).errorMessage()).contains("format version 6");
-        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 6)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), 0));
         act(MirrorAction.PROMOTE);
         List<MirrorTopic> drained = List.of(orders());
 
@@ -111,10 +102,9 @@ class MirrorChangesTest {
 
     @Test
     void aMirrorPassesTheTopicRulesAndTheSourcesDefaultsAreNoDrift() {
-        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 6)).toRecord();
         var rules = new ClusterConfigRecord(ConfigResource.BROKER, "", "topic.rules", """
                 [{"match": ".*", "partitions": 1, "settings": {"retention.ms": 1}}]""");
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels), RecordType.encode(rules)), 0));
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(rules)), 0));
         var settings = MirroredSettings.of(List.of(
                 setting("retention.ms", "-1", ConfigSource.STATIC_BROKER_CONFIG),
                 setting("deletion.protection", "true", ConfigSource.DEFAULT_CONFIG),
@@ -279,7 +269,7 @@ class MirrorChangesTest {
                 .acls()
                 .plus(new Acl(new ResourcePattern(ResourceType.TOPIC, false, "orders"), user, "*", right, true));
         Permissions permissions = new Permissions(
-                new Authorizer(Set.of(), false, () -> acls, () -> true),
+                new Authorizer(Set.of(), false, () -> acls),
                 new Requester(user, Groups.NONE, "127.0.0.1"),
                 (operation, type, name, group) -> {});
         var local = controller.image().topic("orders");

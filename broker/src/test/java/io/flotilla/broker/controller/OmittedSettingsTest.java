@@ -44,7 +44,6 @@ class OmittedSettingsTest extends SettingRequests {
         "schema.validation.mode,payload"
     })
     void onlyAnExplicitResetRemovesATopicsGuard(String name, String value) {
-        reach(6);
         assertThat(create("t", name + "=" + value, "segment.ms=9")).isNull();
         assertThat(replace("t", "remote.log.delete.on.disable=true")).isNull();
         assertThat(stored("t")).containsEntry(name, value).doesNotContainKey("segment.ms");
@@ -60,7 +59,6 @@ class OmittedSettingsTest extends SettingRequests {
     @CsvSource({"log.backup.enable,true", "remote.storage.delete.delay.ms,259200000", "default.deletion.protection,true"
     })
     void onlyAnExplicitResetRemovesTheClustersGuard(String name, String value) {
-        reach(6);
         assertThat(alter(CLUSTER, SET, name, value)).isNull();
         assertThat(replace(CLUSTER)).isNull();
         assertThat(stored(CLUSTER)).isEqualTo(Map.of(name, value));
@@ -70,13 +68,10 @@ class OmittedSettingsTest extends SettingRequests {
 
     @Test
     void theDefaultProtectionIsNoDriftAndSurvivesAnUpgrade() {
-        reach(5);
         alter(CLUSTER, SET, "default.deletion.protection", "true");
-        create("old");
-        alter("old", DELETE, PROTECTION, null);
-        assertThat(stored("old")).as("what an older release can read").isEqualTo(Map.of(PROTECTION, "true"));
+        // Before format 6, the default was stored like a topic's own setting.
+        create("old", PROTECTION + "=true");
 
-        reach(6);
         alter("old", DELETE, PROTECTION, null);
         create("new");
         create("lifted");
@@ -97,9 +92,6 @@ class OmittedSettingsTest extends SettingRequests {
         "message.timestamp.difference.max.ms,9223372036854775807"
     })
     void aSettingOfKafka3IsDescribedWhereItIsSet(String name, String value) {
-        reach(5);
-        assertThat(create("t", name + "=" + value)).contains("needs flotilla.version 6");
-        reach(6);
         assertThat(create("t", name + "=" + value)).isNull();
         assertThat(own("t")).containsExactly(name);
         assertThat(SettingScope.TOPIC.takesEffect(name)).isEqualTo(name.endsWith(".max.ms"));

@@ -2,11 +2,7 @@ package io.flotilla.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
@@ -23,11 +19,6 @@ class ProtectionRulesTest {
     private static final String DEFAULT = "default.deletion.protection";
 
     private final Controllers controller = Controllers.withBrokers(1);
-
-    private void reach(int format) {
-        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, format)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
-    }
 
     /** Returns why it is refused, or null. */
     private String create(String name, CreateTopicsRequest.Config... configs) {
@@ -65,17 +56,7 @@ class ProtectionRulesTest {
     }
 
     @Test
-    void protectionWaitsForItsFormat() {
-        reach(3);
-        assertThat(create("t", new CreateTopicsRequest.Config(NAME, "true"))).contains("needs flotilla.version 4");
-        assertThat(create("t")).isNull();
-        assertThat(replace(ConfigResource.TOPIC, "t", NAME, "true")).contains("needs flotilla.version 4");
-        assertThat(replace(ConfigResource.BROKER, "", DEFAULT, "true")).contains("needs flotilla.version 4");
-    }
-
-    @Test
     void onlyAChangeThatNamesTheProtectionLiftsIt() {
-        reach(4);
         assertThat(create("t", new CreateTopicsRequest.Config(NAME, " TRUE"))).isNull();
         assertThat(delete("t").errorCode()).isEqualTo(ErrorCode.POLICY_VIOLATION.code());
         assertThat(replace(ConfigResource.TOPIC, "t", "retention.ms", "5")).isNull();
@@ -86,7 +67,6 @@ class ProtectionRulesTest {
 
     @Test
     void theDefaultCoversNewTopicsExceptThoseThatStreamsTrims() {
-        reach(4);
         create("old");
         assertThat(replace(ConfigResource.BROKER, "", DEFAULT, "true")).isNull();
         create("new");

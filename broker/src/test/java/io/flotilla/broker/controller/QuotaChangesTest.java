@@ -2,11 +2,7 @@ package io.flotilla.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
@@ -40,11 +36,6 @@ class QuotaChangesTest {
     private final TestLoop loop = new TestLoop();
     private final TestQuotas test = new TestQuotas(loop);
 
-    private void upgrade() {
-        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 2)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), 0));
-    }
-
     private List<AlterClientQuotasResponse.Entry> alter(boolean validateOnly, Entry... entries) {
         var request = new AlterClientQuotasRequest(List.of(entries), validateOnly);
         return controller
@@ -58,7 +49,6 @@ class QuotaChangesTest {
 
     @Test
     void aDefaultIsSetAndRemoved() {
-        upgrade();
         assertThat(alter(DEFAULT_USER, SET)).isEqualTo(ErrorCode.NONE);
         assertThat(controller.image().quotas().of(new QuotaEntity(QuotaEntity.DEFAULT, null, null)))
                 .isEqualTo(Map.of(QuotaKey.PRODUCE, 1000.0));
@@ -67,14 +57,7 @@ class QuotaChangesTest {
     }
 
     @Test
-    void formatVersion1GetsNoQuotaRecord() {
-        assertThat(alter(DEFAULT_USER, SET)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(controller.image().quotas()).isEqualTo(QuotaTable.EMPTY);
-    }
-
-    @Test
     void validationAndPartlyInvalidEntriesChangeNothing() {
-        upgrade();
         assertThat(alter(true, new Entry(DEFAULT_USER, List.of(SET))).get(0).errorCode())
                 .isZero();
         assertThat(alter(DEFAULT_USER, SET, new Op("consumer_byte_rate", -1, false)))
@@ -101,7 +84,6 @@ class QuotaChangesTest {
         "ip, 127.0.0.1, producer_byte_rate, 1, can have"
     })
     void badInputIsExplained(String type, String name, String key, double value, String explanation) {
-        upgrade();
         var result = alter(false, new Entry(List.of(new Entity(type, name)), List.of(new Op(key, value, false))));
         assertThat(result.get(0).errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
         assertThat(result.get(0).errorMessage()).contains(explanation);

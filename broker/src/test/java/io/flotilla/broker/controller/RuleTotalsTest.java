@@ -36,10 +36,6 @@ class RuleTotalsTest extends SettingRequests {
 
     @BeforeEach
     void setRules() {
-        reach(6);
-        assertThat(setRules(RULES)).contains("A total in topic.rules needs flotilla.version 7");
-        assertThat(setRules("[{\"match\": \"a\", \"partitions\": 1}]")).isNull();
-        reach(7);
         assertThat(setRules(RULES)).isNull();
     }
 

@@ -3,10 +3,6 @@ package io.flotilla.broker.controller;
 import static io.flotilla.wire.sasl.ScramMechanism.SCRAM_SHA_256;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ErrorCode;
@@ -14,7 +10,6 @@ import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Upsertion;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,21 +18,13 @@ public final class ScramChangesTest {
     private static final byte[] KEY = new byte[ScramUsers.KEY_BYTES];
     private static final Upsertion ALICE = upsertion("alice", "pencil");
 
-    private final Controllers controller = atFormatTwo();
+    private final Controllers controller = Controllers.withBrokers(1);
 
     /** Returns the users of a cluster with one SCRAM-SHA-256 credential. */
     public static ScramUsers usersWith(String name, String password) {
-        Controllers controller = atFormatTwo();
+        Controllers controller = Controllers.withBrokers(1);
         alter(controller, List.of(), List.of(upsertion(name, password)));
         return controller.image().scramUsers();
-    }
-
-    @Test
-    void noCredentialIsWrittenAtFormatVersionOne() {
-        Controllers old = Controllers.withBrokers(1);
-        int records = old.log.size();
-        assertThat(alter(old, List.of(), List.of(ALICE))).containsExactly(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(old.log).hasSize(records);
     }
 
     @ParameterizedTest
@@ -88,15 +75,6 @@ public final class ScramChangesTest {
         next.run(machine -> machine.initializeUsers(first, KEY));
 
         assertThat(next.image().scramUsers().byName()).isEmpty();
-    }
-
-    private static Controllers atFormatTwo() {
-        Controllers controller = Controllers.withBrokers(1);
-        controller.run(machine -> new Outcome<>(
-                List.of(RecordType.encode(
-                        FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 2)).toRecord())),
-                null));
-        return controller;
     }
 
     private static Upsertion upsertion(String name, String password) {

@@ -24,7 +24,6 @@ class TableClaimsTest extends SettingRequests {
 
     @BeforeEach
     void createOwner() {
-        reach(6);
         assertThat(create("pay.Events", RAW)).isNull();
         assertThat(create("sales")).isNull();
     }
@@ -98,8 +97,6 @@ class TableClaimsTest extends SettingRequests {
     @Test
     void aRuleLimitsNewClaims() {
         assertThat(create("sales.old", RAW)).isNull();
-        assertThat(alter(CLUSTER, SET, "topic.rules", RULES)).contains("needs flotilla.version 7");
-        reach(7);
         assertThat(alter(CLUSTER, SET, "topic.rules", RULES.replace("[.]", "(")))
                 .contains("rule 1: iceberg-table");
         assertThat(alter(CLUSTER, SET, "topic.rules", RULES)).isNull();

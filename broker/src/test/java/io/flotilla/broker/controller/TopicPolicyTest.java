@@ -27,9 +27,6 @@ class TopicPolicyTest extends SettingRequests {
 
     @BeforeEach
     void setRules() {
-        reach(5);
-        assertThat(alter(CLUSTER, SET, "topic.rules", RULES)).contains("needs flotilla.version 6");
-        reach(6);
         create(topic("s-old", 9, 1, "retention.ms=7"));
         create("old");
         assertThat(alter(CLUSTER, SET, "topic.rules", RULES)).isNull();

@@ -2,21 +2,14 @@ package io.flotilla.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
-import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,13 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The search for a hint must not let one request keep the metadata leader's thread busy. */
 class UnknownSettingsTest {
     private final Controllers controller = Controllers.withBrokers(2);
-
-    @BeforeEach
-    void allowGroupSettings() {
-        ClusterFeaturesRecord levels =
-                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 3)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
-    }
 
     @Test
     void everyTopicWithTheSameTypoGetsTheHint() {

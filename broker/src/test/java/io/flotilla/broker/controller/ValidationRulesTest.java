@@ -3,12 +3,8 @@ package io.flotilla.broker.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.read.ConfigSource;
-import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.FeatureSupport;
-import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.ClusterRestoreRecord;
@@ -42,11 +38,6 @@ class ValidationRulesTest {
                 .holdsLevels(true)
                 .build();
         controller.run(machine -> machine.registerBroker(request));
-    }
-
-    private void reach(int format) {
-        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, format)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
     }
 
     private static CreateTopicsRequest.Topic topic(String name, Map<String, String> configs) {
@@ -86,15 +77,11 @@ class ValidationRulesTest {
     }
 
     @Test
-    void aTableWaitsForItsFormatACatalogAndPerhapsTheRegistry() {
+    void aTableNeedsACatalogAndPerhapsTheRegistry() {
         FeatureSupport withCatalog = FeatureSupport.ofThisRelease(true).writingTables();
         Map<String, String> raw = Map.of("iceberg.mode", "raw");
         register(0, true, withCatalog);
         register(1, true);
-        reach(4);
-        assertThat(create(raw)).contains("needs flotilla.version 5");
-        assertThat(create(Map.of("iceberg.hold.ms", "1"))).contains("needs flotilla.version 5");
-        reach(5);
         assertThat(create(raw)).contains("none on [1]", "iceberg.catalog.uri");
         var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L));
         assertThat(controller
@@ -133,12 +120,9 @@ class ValidationRulesTest {
     }
 
     @Test
-    void validationWaitsForItsFormatAndForTheRegistryOfEveryBroker() {
+    void validationNeedsTheRegistryOfEveryBroker() {
         register(0, true);
         register(1, false);
-        reach(3);
-        assertThat(create(Map.of(VALUES, "false"))).contains("needs flotilla.version 4");
-        reach(4);
         assertThat(create(Map.of(VALUES, "true"))).contains("it is off on [1]", "schema.registry.listener");
         assertThat(create(Map.of(VALUES, "false"))).isNull();
         assertThat(set(Map.of(STRATEGY, "RecordNameStrategy"))).contains("it is off on [1]");
@@ -159,7 +143,6 @@ class ValidationRulesTest {
     void aRestoreKeepsValidationWithoutARegistry() {
         register(0, false);
         register(1, false);
-        reach(4);
         var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L));
         assertThat(controller
                         .run(machine -> machine.restoreTopic(topic("t", Map.of(VALUES, "true")), restore, false))

@@ -14,8 +14,6 @@ import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
@@ -293,7 +291,6 @@ class CopiedOffsetsTest {
 
     @Test
     void aGroupIsAheadOnceTheSourcePassesTheLastCopiedOffsetHoweverFarItHasComeHere() {
-        upgrade();
         assertThat(isAhead(6)).isFalse();
         commit(20);
         bed.failOver();
@@ -306,7 +303,6 @@ class CopiedOffsetsTest {
 
     @Test
     void aMemberWithoutACommitIsEnoughToSplitAGroup() {
-        upgrade();
         bed.stabilize(bed.client("orders"));
 
         assertThat(isAhead(5)).isFalse();
@@ -315,7 +311,6 @@ class CopiedOffsetsTest {
 
     @Test
     void aGroupThatStartedHereWithoutItsOffsetsIsAhead() {
-        upgrade();
         bed.delete();
         commit(20);
 
@@ -324,17 +319,15 @@ class CopiedOffsetsTest {
 
     @Test
     void aGroupThatMovedBeforeTheUpgradeIsComparedWithItsOwnOffset() {
+        // Before format 5, a commit had no handover, like one in a topic that is no mirror.
+        bed.image = Controllers.withBrokers(1).image();
         commit(20);
+        bed.image = metadata.image();
         assertThat(stored().handover()).isEqualTo(CommittedOffset.NO_HANDOVER);
-        upgrade();
         commit(21);
 
         assertThat(isAhead(21)).isFalse();
         assertThat(isAhead(22)).isTrue();
-    }
-
-    private void upgrade() {
-        write(FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 5)).toRecord());
     }
 
     private void commit(long offset) {

@@ -45,13 +45,6 @@ class MetadataSnapshotTest {
             return log;
         }
 
-        static Log atFormatVersion(int version) {
-            Log log = new Log();
-            log.append(
-                    FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, version)).toRecord());
-            return log;
-        }
-
         void append(Message message) {
             appendAll(List.of(RecordType.encode(message)));
         }
@@ -261,7 +254,7 @@ class MetadataSnapshotTest {
 
     @Test
     void aSnapshotIsDueOnceTheChangesOutweighTheLimitAndTheLastSnapshot() {
-        Log log = Log.atFormatVersion(2);
+        Log log = new Log();
         log.snapshot();
         assertThat(changesUntilDue(log, 8_000)).isBetween(90, 110);
         log.append(new ClusterConfigRecord(ConfigResource.BROKER, "", "long", "v".repeat(32_000)));
@@ -271,7 +264,7 @@ class MetadataSnapshotTest {
 
     @Test
     void aSnapshotIsDueOnceTheFirstChangeIsOld() {
-        Log log = Log.atFormatVersion(2);
+        Log log = new Log();
         log.snapshot();
         assertThat(log.leader.isSnapshotDue(1, 1, 9_000)).as("without changes").isFalse();
         log.nowMs = 10_000;

@@ -12,13 +12,12 @@ import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderAnnouncerTest {
     private static final PartitionId FIRST = new PartitionId(new UUID(1, 1), 0);
@@ -76,44 +75,25 @@ class LeaderAnnouncerTest {
     }
 
     @Test
-    void formatVersionOneCarriesNewLeadershipsOnlyAndTheUpgradeSendsTheRest() {
-        announcer.repeatTo(2);
-        lead(FIRST);
-        announcer.inSync(FIRST, 7, NodeSet.of(1, 3));
-        lead(SECOND);
-        announcer.inSync(SECOND, 7, NodeSet.EMPTY);
-        announcer.offline(SECOND, true);
-        loop.run();
-        assertThat(kinds).containsExactly(LeaderAnnouncer.FRAME, LeaderAnnouncer.FRAME);
+    void aLeaderOfThePreviousReleaseIsKnownWhileItLoadsTheMetadata() {
+        ByteBuf frame = Unpooled.buffer()
+                .writeByte(16)
+                .writeLong(1)
+                .writeLong(1)
+                .writeInt(0)
+                .writeInt(7);
+        deliver(2, frame);
+
+        assertThat(told.leader(FIRST)).isEqualTo(new Leader(1, 7));
         assertThat(told.leadership(FIRST).inSync()).isNull();
 
-        announcer.enableReports();
-        loop.run();
-        assertThat(told.leadership(FIRST).inSync()).isEqualTo(NodeSet.of(1, 3));
-        assertThat(told.leader(SECOND)).isNull();
-        assertThat(told.offline(SECOND)).isEqualTo(NodeSet.of(1));
-    }
-
-    @Test
-    void theUpgradeWithdrawsEndedLeadershipsOnTheBrokerItselfToo() {
-        Leaders here = new Leaders();
-        LeaderAnnouncer upgraded = announcer(1, here);
-        for (PartitionId partition : List.of(FIRST, SECOND)) {
-            upgraded.known(partition, 1, 7);
-            upgraded.inSync(partition, 7, NodeSet.of(1, 2));
-        }
-        upgraded.inSync(SECOND, 7, NodeSet.EMPTY);
-
-        upgraded.enableReports();
-        loop.run();
-
-        assertThat(here.leader(FIRST)).isEqualTo(new Leader(1, 7));
-        assertThat(here.leader(SECOND)).isNull();
+        announcer.repeatTo(2);
+        lead(FIRST);
+        assertThat(told.leadership(FIRST).inSync()).isEqualTo(NodeSet.of(1, 2));
     }
 
     @Test
     void aFullReportWithdrawsWhatEndedWhileTheLinkWasDown() {
-        announcer.enableReports();
         announcer.repeatTo(2);
         lead(FIRST);
         announcer.offline(SECOND, true);
@@ -147,7 +127,6 @@ class LeaderAnnouncerTest {
 
     @Test
     void changesOfOneTurnShareAFrameAndNoChangeSendsNone() {
-        announcer.enableReports();
         announcer.repeatTo(2);
         loop.run();
         kinds.clear();
@@ -159,12 +138,8 @@ class LeaderAnnouncerTest {
         assertThat(kinds).containsExactly(LeaderAnnouncer.REPORTS);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void whoComesUpIsToldOfMoreLeadershipsThanOneFrameHolds(boolean reports) {
-        if (reports) {
-            announcer.enableReports();
-        }
+    @Test
+    void whoComesUpIsToldOfMoreLeadershipsThanOneFrameHolds() {
         for (int partition = 0; partition < 10_000; partition++) {
             lead(new PartitionId(FIRST.topicId(), partition));
         }

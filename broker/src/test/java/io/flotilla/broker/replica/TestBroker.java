@@ -274,7 +274,6 @@ public final class TestBroker {
                         : new RangeChecksumHandler(replicas, disk).handle(null, (RangeChecksumRequest) request));
         moves = new ReplicaMoves(replicas, loop, disk, loop, () -> moveRate);
         shards.start();
-        shards.enableReports();
         if (metadataVoters != null) {
             loop.execute(
                     () -> replicas.openMetadata(metadataVoters, TopicConfig.of(Collections.emptySortedMap(), layers)));

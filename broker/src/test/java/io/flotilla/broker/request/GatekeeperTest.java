@@ -46,7 +46,7 @@ class GatekeeperTest {
     private Acls acls = Acls.NONE;
     private final HandlerTable table = new HandlerTable(
             List.of(undeclared),
-            new Gatekeeper(new Authorizer(Set.of(ADMIN), true, () -> acls, () -> true), AuditLog.OFF),
+            new Gatekeeper(new Authorizer(Set.of(ADMIN), true, () -> acls), AuditLog.OFF),
             BrokerIdentity.UNKNOWN,
             Optional::empty,
             loop,

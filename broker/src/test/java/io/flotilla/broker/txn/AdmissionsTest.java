@@ -152,9 +152,8 @@ class AdmissionsTest extends CoordinatorFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format 4", "new producer id", "small batches", "full heap"})
+    @ValueSource(strings = {"new producer id", "small batches", "full heap"})
     void withoutAReservationThePartitionWaitsForItsOwnRecord(String reason) {
-        reserves = !reason.equals("format 4");
         rules = TransactionRules.startingAtEpoch(reason.equals("new producer id") ? LAST_EPOCH : 0);
         log.maxBatchBytes = reason.equals("small batches") ? 300 : 1 << 20;
         failOver();

@@ -36,7 +36,6 @@ abstract class CoordinatorFixture {
     private final Counter decisions = metrics.counter("decisions", "Commits and aborts");
     final List<Sent> sent = new ArrayList<>();
     TransactionRules rules = TransactionRules.TRANSACTIONS;
-    boolean reserves = true;
     boolean holdMarkers;
     long expirationMs = EXPIRATION_MS;
     private long nextId = 100;
@@ -57,7 +56,6 @@ abstract class CoordinatorFixture {
         services = new TransactionServices(
                 new TransactionSettings(60_000, 1_000, () -> expirationMs, 10_000),
                 rules,
-                () -> reserves,
                 heap,
                 loop,
                 () -> CompletableFuture.completedFuture(OptionalLong.of(nextId++)),

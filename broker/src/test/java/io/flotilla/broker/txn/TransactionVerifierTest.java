@@ -3,8 +3,6 @@ package io.flotilla.broker.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.VerificationGuard;
-import io.flotilla.broker.internaltopic.FeatureGate;
-import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.TestLiveness;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
@@ -45,13 +43,8 @@ class TransactionVerifierTest extends CoordinatorFixture {
         metadata.addBroker(1);
         metadata.addTopic(TransactionCoordinators.TOPIC, 1);
         var coordinators = new TransactionCoordinators(
-                services,
-                new FeatureGate(Feature.FORMAT, 0, metadata, 1, 1, loop),
-                metadata,
-                partition -> new LeaderTable.Leader(1, 1),
-                new TestLiveness(1, 1),
-                () -> {});
-        return new TransactionVerifier(loop, coordinators, this::call, () -> true);
+                services, metadata, partition -> new LeaderTable.Leader(1, 1), new TestLiveness(1, 1), () -> {});
+        return new TransactionVerifier(loop, coordinators, this::call);
     }
 
     /** Passes the request to the fixture's coordinator. */

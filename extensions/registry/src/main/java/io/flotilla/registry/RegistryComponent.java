@@ -94,8 +94,7 @@ final class RegistryComponent implements Component {
                 SchemaLimits.DEFAULT.maxDecodedChars());
         this.core = core;
         this.follower = new Follower(topic, thread);
-        ParsedSchemas parsed =
-                new ParsedSchemas(limits, () -> core.image().features().formatVersion());
+        ParsedSchemas parsed = new ParsedSchemas(limits);
         RecentState recent = new RecentState(follower::refresh, core.clock());
         int validators = config.get(RegistryProperties.VALIDATION_THREADS);
         Executor validation = core.scheduler().pool("registry-validation", validators);

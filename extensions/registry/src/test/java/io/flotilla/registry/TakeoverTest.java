@@ -80,17 +80,6 @@ class TakeoverTest {
     }
 
     @Test
-    void theRegistryWaitsForItsFormatLevel() throws Exception {
-        try (Cluster cluster = new Cluster(1)) {
-            cluster.start(0, true, Map.of("feature.auto.upgrade.enable", "false"));
-            cluster.awaitReady();
-            Cluster.Reply reply = cluster.send(0, "GET /subjects", "");
-            assertThat(reply.status()).isEqualTo(503);
-            assertThat(reply.text()).contains("flotilla.version 4");
-        }
-    }
-
-    @Test
     void aBrokerWithoutTheRegistryLeadsAndProtectsTheTopic() throws Exception {
         try (Cluster cluster = new Cluster(2)) {
             cluster.start(0, true, Map.of());
@@ -102,7 +91,7 @@ class TakeoverTest {
                         .all()
                         .get();
                 Await.until(
-                        "the format level",
+                        "the registry answers",
                         () -> cluster.send(0, "POST /subjects/s/versions", Cluster.schema("'int'"))
                                         .status()
                                 == 200);

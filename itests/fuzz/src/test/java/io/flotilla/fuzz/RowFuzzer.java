@@ -76,7 +76,7 @@ public final class RowFuzzer {
         // The payload's length decides whether it relies on the default schema, which Avro cannot.
         boolean plain = type != SchemaType.AVRO && payload.length % 2 == 1;
         Record record = new Record(0, 0, null, Unpooled.wrappedBuffer(plain ? payload : ID.frame(payload)), List.of());
-        Decoding decoding = new Decoding(schemas, plain ? () -> new Decoding.DefaultSchema(ID, null) : null, true);
+        Decoding decoding = new Decoding(schemas, plain ? () -> new Decoding.DefaultSchema(ID, null) : null);
         try (TableWriter writer = new TableWriter(table, decoding, 1 << 20)) {
             writer.write(0, record);
             table.newFastAppend().appendFile(writer.finish().get(0)).commit();

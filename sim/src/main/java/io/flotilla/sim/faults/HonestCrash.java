@@ -11,7 +11,6 @@ import io.flotilla.log.recovery.RedoReplay;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.BatchCursor;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -90,10 +89,10 @@ final class HonestCrash {
 
     /** The journal overwrites its files, so an unwritten sector can hold anything. */
     private boolean lacksLastRedoFrames() throws IOException {
-        MetaProperties owner = MetaProperties.read(intact, directory).orElseThrow();
         if (changedAt == 0 || after.length < before.length) {
-            return !FormatGate.REQUIRED_REDO_JOURNAL.isOpenAt(owner.formatVersion());
+            return false;
         }
+        MetaProperties owner = MetaProperties.read(intact, directory).orElseThrow();
         int frames = RedoLap.read(before, owner.directoryId()).frames();
         int framesBeforeDamage = RedoLap.read(Arrays.copyOf(before, changedAt), owner.directoryId())
                 .frames();

@@ -10,7 +10,6 @@ import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
-import io.flotilla.wire.format.FormatGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -62,12 +61,11 @@ final class LongAbsences {
 
     /** Starts an absence unless one is under way. No partition gets fewer than {@code minReplicas}. */
     void start(SimBroker broker, int minReplicas) {
-        boolean keepsMarks = keepPurgeMarks();
-        if (underWay || !broker.isReady() || !(keepsMarks || cluster.holdsLevels())) {
+        if (underWay || !broker.isReady()) {
             return;
         }
         underWay = true;
-        List<Move> moves = keepsMarks && !hasMoved ? moves(broker, minReplicas) : List.of();
+        List<Move> moves = hasMoved ? List.of() : moves(broker, minReplicas);
         moving = !moves.isEmpty();
         hasMoved |= moving;
         if (moves.isEmpty() || random.nextInt(4) == 0) {
@@ -87,16 +85,6 @@ final class LongAbsences {
     /** Whether the absent broker is still to be added back. */
     boolean isMoving() {
         return moving;
-    }
-
-    /** Below this format version a broker forgets its purges when it restarts, and then lets a stale log rejoin. */
-    private boolean keepPurgeMarks() {
-        return cluster.running().stream().allMatch(broker -> broker.broker()
-                .replicas()
-                .directories()
-                .working()
-                .allMatch(directory -> FormatGate.PURGE_MARKS_FILE.isOpenAt(
-                        directory.identity().formatVersion())));
     }
 
     private static List<Move> moves(SimBroker broker, int minReplicas) {

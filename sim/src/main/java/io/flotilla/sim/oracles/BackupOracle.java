@@ -229,11 +229,10 @@ final class BackupOracle {
 
     /** Returns what a replica's backup still lacks at rest, or null. Takes the objects that it needs out of {@code orphans}. */
     @Nullable
-    String unfinished(Replica replica, int formatVersion, Set<String> orphans) {
+    String unfinished(Replica replica, Set<String> orphans) {
         Truth truth = truths.get(replica.id());
         if (truth == null
-                || BackupMode.of(replica.log().id().topic(), replica.config().tiering(), formatVersion)
-                        != BackupMode.COPIED) {
+                || BackupMode.of(replica.log().id().topic(), replica.config().tiering()) != BackupMode.COPIED) {
             return null;
         }
         keys(truth).forEach(orphans::remove);

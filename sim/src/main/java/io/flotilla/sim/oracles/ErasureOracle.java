@@ -7,7 +7,6 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
@@ -58,13 +57,12 @@ public final class ErasureOracle {
         Origin origin =
                 new Origin(image.clusterId(), leader.id().topicId(), leader.id().partition());
         long start = startOffsets.computeIfAbsent(origin, unused -> leader.logStartOffset());
-        boolean rewrites = image.features().allows(FormatGate.MERGED_OBJECTS);
         for (String folder : start == 0 ? List.<String>of() : List.of(origin.prefix(), origin.copyPrefix())) {
             for (Map.Entry<String, byte[]> object :
                     store.objects().subMap(folder, folder + "~").entrySet()) {
                 String key = object.getKey();
                 long first = firstOffsets.computeIfAbsent(key, unused -> firstOffsetOf(object.getValue()));
-                boolean mayRewrite = rewrites && store.bucket().classOf(key) == ObjectStore.StorageClass.STANDARD;
+                boolean mayRewrite = store.bucket().classOf(key) == ObjectStore.StorageClass.STANDARD;
                 if (first < start
                         && (mayRewrite || ObjectName.ofKey(key).orElseThrow().endOffset() <= start)) {
                     return "%s holds record %d of %s, which starts at %d".formatted(key, first, leader.name(), start);

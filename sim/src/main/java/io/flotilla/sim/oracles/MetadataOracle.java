@@ -12,7 +12,6 @@ import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimProcess;
 import io.flotilla.sim.world.SimWorld;
-import io.flotilla.wire.format.FormatGate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -169,10 +168,10 @@ public final class MetadataOracle {
         }
         boolean isRecent = world.now() - disturbedAt < NOTICE_TIME;
         return hasFault
-                || running().stream()
-                        .map(observer -> observer.broker().view())
-                        .anyMatch(view -> !view.image().features().allows(FormatGate.IN_SYNC_REPORTS)
-                                || (isRecent && misjudgesLiveness(view)));
+                || (isRecent
+                        && running().stream()
+                                .map(observer -> observer.broker().view())
+                                .anyMatch(this::misjudgesLiveness));
     }
 
     private boolean misjudgesLiveness(ClusterView view) {

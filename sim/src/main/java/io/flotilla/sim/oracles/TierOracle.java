@@ -192,8 +192,7 @@ public final class TierOracle {
             }
             for (Replica replica : machine.broker().replicas().all()) {
                 PartitionLog log = replica.log();
-                String unsaved = backups.unfinished(
-                        replica, machine.broker().image().features().formatVersion(), orphans);
+                String unsaved = backups.unfinished(replica, orphans);
                 if (unsaved != null) {
                     return unsaved;
                 } else if (replica.config().tiering().uploads() && log.tiering().canUpload()) {

@@ -13,7 +13,6 @@ import io.flotilla.sim.world.Excuse;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
-import io.flotilla.wire.format.FormatGate;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,10 +79,7 @@ final class UndoOracle {
         MetadataImage image = machine.broker().image();
         Truth truth = truths.computeIfAbsent(
                 replica.id(), id -> new Truth(new Origin(image.clusterId(), id.topicId(), id.partition())));
-        long delayMs = image.features().allows(FormatGate.UNDO_LISTS)
-                ? replica.config().tiering().deleteDelayMs()
-                : 0;
-        truth.delayMs = Math.min(truth.delayMs, delayMs);
+        truth.delayMs = Math.min(truth.delayMs, replica.config().tiering().deleteDelayMs());
         Manifest manifest = replica.log().manifest();
         if (manifest.index() > truth.manifestIndex) {
             truth.manifestIndex = manifest.index();

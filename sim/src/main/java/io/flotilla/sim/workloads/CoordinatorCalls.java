@@ -79,7 +79,7 @@ public final class CoordinatorCalls {
         });
     }
 
-    /** Retries every error: brokers refuse transactions until the format version has risen. */
+    /** Retries every error. */
     private void find(Runnable found) {
         FindCoordinatorRequest request = FindCoordinatorRequest.builder()
                 .keyType(keyType)

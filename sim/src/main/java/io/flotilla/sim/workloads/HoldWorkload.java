@@ -63,7 +63,7 @@ public final class HoldWorkload implements Workload {
         }
     }
 
-    /** Brokers refuse the settings until the format version has risen. */
+    /** Retries until the settings are accepted. */
     private void configure() {
         client.call(
                 directory.anyBroker(),

@@ -93,7 +93,7 @@ public final class TierWorkload implements Workload {
         set(topic, SWITCHED_OFF, delayMs, () -> set(topic, TIERED, random.nextLong(2_000), () -> {}));
     }
 
-    /** Retries until the change is accepted, which takes format version 3. */
+    /** Retries until the change is accepted. */
     private void set(String topic, Map<String, String> values, long delayMs, Runnable then) {
         changing++;
         client.after(

@@ -205,6 +205,12 @@ public final class SimBroker {
         afterDecommission = then;
     }
 
+    /** Sets a property, from the next start on. */
+    public void setProperty(String name, String value) {
+        properties.put(name, value);
+        config = BrokerConfig.of(properties);
+    }
+
     /** Replaces an address in all properties, from the next start on. */
     public void replaceAddress(String old, String address) {
         properties.replaceAll((name, value) -> value.replace(old + ":", address + ":"));

@@ -136,19 +136,6 @@ class LinkFaultsTest {
         cluster.runUntil(() -> cluster.leaderOf("new-0") == 4);
     }
 
-    /** An older release would close the link on a request that it does not know. */
-    @Test
-    void brokersNeitherPollNorRelayBeforeTheFormatVersionRises() {
-        // Voter 9 never starts, which keeps the levels down.
-        brokers = List.of(1, 2, 3);
-        brokers.forEach(id -> cluster.add(CalmCluster.VOTERS + ",9@10.0.0.9:9092"));
-        cluster.runUntil(() -> brokers.stream().map(cluster::broker).allMatch(SimBroker::isReady));
-        block(1, 2);
-        cluster.run(12_000);
-        assertThat(fitness(1).linkTo(2)).isEqualTo(LinkState.DOWN);
-        assertThat(unfit()).isEmpty();
-    }
-
     @Test
     void aRelayedPeerThatDiesCountsAsDown() {
         start(3);

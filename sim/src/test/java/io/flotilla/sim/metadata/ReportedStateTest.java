@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Metadata and DescribeTopicPartitions say on every broker, and when a broker is ready. Brokers 4 and 5 do not vote on the metadata. */
@@ -146,16 +145,6 @@ class ReportedStateTest {
         assertReported(1, List.of(1, 2), List.of(), 1, 2, 3, 4);
         assertThatBrokerOneMayStopOnceThreeIsReady();
         assertReported(state(2).leader(), List.of(2, 3), List.of(1), 2, 3, 4);
-    }
-
-    @Test
-    void inFormatVersionOneReadinessWaitsToo() {
-        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", "false"));
-        cluster.start(3);
-        wipeBrokerThree();
-        assertThat(cluster.image(1).features().formatVersion()).isEqualTo(1);
-        assertReported(1, List.of(1, 2, 3), List.of(), 1, 2, 3);
-        assertThatBrokerOneMayStopOnceThreeIsReady();
     }
 
     @Test
@@ -280,9 +269,8 @@ class ReportedStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, true", "3, true", "4, true", "1, false"})
-    void aBrokerThatIsCutOffIsNotReadyUntilItIsBackInSync(int broker, boolean upgradesFormat) {
-        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", String.valueOf(upgradesFormat)));
+    @ValueSource(ints = {1, 3, 4})
+    void aBrokerThatIsCutOffIsNotReadyUntilItIsBackInSync(int broker) {
         cluster.start(4);
         create(1, 2, 3);
         cut(List.of(broker), Stream.of(1, 2, 3, 4).filter(id -> id != broker).toList());
@@ -337,10 +325,8 @@ class ReportedStateTest {
         cluster.run(4_000);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aFullFollowerIsNotReadyUnlessAllBrokersAreFull(boolean upgradesFormat) {
-        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", String.valueOf(upgradesFormat)));
+    @Test
+    void aFullFollowerIsNotReadyUnlessAllBrokersAreFull() {
         cluster.start(3);
         create(1, 2, 3);
         fillDisks(3);

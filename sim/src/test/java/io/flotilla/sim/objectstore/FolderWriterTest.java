@@ -250,7 +250,9 @@ class FolderWriterTest {
             bucket.keepVersions(1 + random.nextInt(50));
             List<String> expected = new ArrayList<>();
             for (int kept = random.nextInt(10); expected.size() < kept; ) {
-                expected.add(new Folders(store).saveSuperseded(FOLDER, expected.size() + 1, out -> {}));
+                String key = FOLDER + "-superseded.000000000000" + (expected.size() + 1) + "-" + Revision.ONLY;
+                store.objects().put(key, new byte[0]);
+                expected.add(key);
             }
             for (int saves = 1 + random.nextInt(500); saves > 0; saves--) {
                 term += random.nextInt(100) == 0 ? 1 : 0;

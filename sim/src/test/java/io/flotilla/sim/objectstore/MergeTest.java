@@ -26,8 +26,6 @@ import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
-import io.flotilla.wire.message.UpdateFeaturesRequest;
-import io.flotilla.wire.message.UpdateFeaturesResponse;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.Unpooled;
@@ -39,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +60,7 @@ class MergeTest {
     @ParameterizedTest
     @ValueSource(strings = {TIERED, COPIED})
     void anUploadCostsAsMuchAtTenTimesTheAge(String setting) {
-        begin(setting, 8);
+        begin(setting);
         long[] listBytes = {0};
         store.afterPut(key ->
                 listBytes[0] += key.endsWith(".records") ? 0 : store.objects().get(key).length);
@@ -85,7 +84,7 @@ class MergeTest {
     @ParameterizedTest
     @ValueSource(strings = {TIERED, COPIED})
     void aRestoreUnderWayKeepsItsObjectsForASweepIntervalAlsoAfterARestart(String setting) {
-        begin(setting, 8);
+        begin(setting);
         write(4);
         RestorePoint underWay = saved();
         List<String> expected = List.copyOf(written);
@@ -106,13 +105,13 @@ class MergeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {TIERED, COPIED})
-    void oldObjectsAreMergedOnceTheClusterIsUpgraded(String setting) {
-        begin(setting, 7);
+    void oldObjectsAreMergedOnceMergesAreSwitchedOn(String setting) {
+        properties.put("remote.storage.merge.objects", "1");
+        begin(setting);
         write(40);
         assertThat(saved().objects()).hasSize(40);
-        assertThat(store.objects().keySet()).noneMatch(key -> key.contains(".parts/"));
 
-        upgrade(8);
+        restartWithMerges();
         cluster.run(2_000);
         assertThat(saved().objects()).hasSize(2);
         assertThat(read(saved())).isEqualTo(written);
@@ -120,19 +119,20 @@ class MergeTest {
 
     @Test
     void aCorruptObjectStaysAndItsNeighborsAreMerged() {
-        begin(TIERED, 7);
+        properties.put("remote.storage.merge.objects", "1");
+        begin(TIERED);
         write(8);
         RemoteObject corrupt = saved().objects().get(4);
         store.objects().get(corrupt.key())[20] ^= 1;
 
-        upgrade(8);
+        restartWithMerges();
         cluster.run(3_000);
         assertThat(saved().objects()).contains(corrupt).hasSize(6);
     }
 
     @Test
     void aLostMergedObjectIsRebuiltFromTheDisk() {
-        begin(TIERED, 8);
+        begin(TIERED);
         write(5);
         cluster.run(3 * SWEEP_MS);
         String key = saved().objects().get(1).key();
@@ -147,7 +147,7 @@ class MergeTest {
     @ValueSource(strings = {"1", "4"})
     void aForcedRecoveryWithinAMergedObjectKeepsTheHistory(String mergeObjects) throws IOException {
         properties.put("remote.storage.merge.objects", mergeObjects);
-        begin(TIERED, 8);
+        begin(TIERED);
         configure(Map.of("segment.ms", "1", "local.retention.bytes", "1"));
         write(3);
         cluster.runUntil(() -> leader().log().localStartOffset() == 2);
@@ -182,7 +182,7 @@ class MergeTest {
     void aReadThatMissesAnObjectStartsTheSearchBeforeAnyLossIsReported(boolean merged) {
         sweepMs = 1_000 * SWEEP_MS;
         properties.put("remote.storage.merge.objects", "1");
-        begin(TIERED, 8);
+        begin(TIERED);
         configure(Map.of("segment.ms", "1", "local.retention.bytes", "1"));
         write(5);
         cluster.runUntil(() -> leader().log().localStartOffset() == 4);
@@ -224,7 +224,7 @@ class MergeTest {
 
     @Test
     void aDownloadFindsDeletedObjectsInTheMergedOne() {
-        begin(COPIED, 8);
+        begin(COPIED);
         write(4);
         byte[] list = store.objects().ceilingEntry(Generations.folder(origin)).getValue();
         RestorePoint underWay = saved();
@@ -250,7 +250,7 @@ class MergeTest {
 
     @Test
     void aMergedObjectWithOtherRecordsReplacesNoMissingOne() {
-        begin(COPIED, 8);
+        begin(COPIED);
         write(4);
         RestorePoint point = saved();
         write(1);
@@ -269,7 +269,7 @@ class MergeTest {
     void aTrimOfManyObjectsReadsTheUndoListOnlyAFewTimes() {
         properties.put("remote.storage.merge.objects", "1");
         properties.put("remote.storage.delete.delay.ms", String.valueOf(4 * SWEEP_MS));
-        begin(TIERED, 8);
+        begin(TIERED);
         int trimmed = ObjectStore.MAX_KEYS + 1;
         write(trimmed + 1);
         List<String> reads = new ArrayList<>();
@@ -299,7 +299,7 @@ class MergeTest {
         cluster.run(500);
     }
 
-    private void begin(String setting, int formatVersion) {
+    private void begin(String setting) {
         properties.put("remote.storage.upload.interval.ms", "50");
         properties.put("remote.storage.backup.interval.ms", "50");
         properties.put("remote.storage.sweep.interval.ms", String.valueOf(sweepMs));
@@ -309,22 +309,18 @@ class MergeTest {
         cluster = new CalmCluster(properties);
         store = cluster.addObjectStore();
         cluster.start(3);
-        upgrade(formatVersion);
         cluster.createTopic("t", 1);
         configure(Map.of(setting, "true"));
         origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);
         cluster.run(1_000);
     }
 
-    private void upgrade(int formatVersion) {
-        var update = UpdateFeaturesRequest.Update.builder()
-                .feature("flotilla.version")
-                .maxVersionLevel((short) formatVersion)
-                .build();
-        var request =
-                UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
-        assertThat(cluster.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode))
-                .isEqualTo(ErrorCode.NONE);
+    private void restartWithMerges() {
+        List<SimBroker> brokers = Stream.of(1, 2, 3).map(cluster::broker).toList();
+        brokers.forEach(SimBroker::kill);
+        brokers.forEach(broker -> broker.setProperty("remote.storage.merge.objects", "4"));
+        brokers.forEach(SimBroker::start);
+        cluster.runUntil(() -> brokers.stream().allMatch(SimBroker::isReady));
     }
 
     private Replica leader() {

@@ -13,7 +13,6 @@ import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
@@ -61,7 +60,7 @@ final class SavedLog {
         cluster = new CalmCluster(properties);
         store = cluster.addObjectStore();
         cluster.start(3);
-        cluster.runUntil(() -> cluster.image(1).features().allows(FormatGate.MERGED_OBJECTS));
+        cluster.runUntil(() -> cluster.image(1).features().areHighest());
         cluster.createTopic("t", 1);
         configure(Map.of(setting, "true"));
         origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);

@@ -3,6 +3,8 @@ package io.flotilla.sim.objectstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
@@ -23,8 +25,6 @@ import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
-import io.flotilla.wire.message.UpdateFeaturesRequest;
-import io.flotilla.wire.message.UpdateFeaturesResponse;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
@@ -33,10 +33,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -251,7 +253,7 @@ class SupersededHistoryTest {
     @ParameterizedTest
     @CsvSource({TIERED + ",delete", COPIED + ",delete", COPIED + ",compact"})
     void historiesWithTheSameTermsAndOffsetsStayApart(String setting, String cleanupPolicy) {
-        List<MemoryFileSystem> snapshot = begin(Map.of(setting, "true", "cleanup.policy", cleanupPolicy), 8);
+        List<MemoryFileSystem> snapshot = begin(Map.of(setting, "true", "cleanup.policy", cleanupPolicy));
         restart();
         write("original");
         List<MemoryFileSystem> original = snapshots();
@@ -269,17 +271,8 @@ class SupersededHistoryTest {
         properties.put("log.cleaner.backoff.ms", "500");
         properties.put("log.cleaner.delete.retention.ms", "86400000");
         properties.put("backup.generation.max.age.ms", "86400000");
-        List<MemoryFileSystem> snapshot = begin(
-                Map.of(
-                        COPIED,
-                        "true",
-                        "cleanup.policy",
-                        "compact",
-                        "segment.ms",
-                        "300",
-                        "min.cleanable.dirty.ratio",
-                        "0"),
-                8);
+        List<MemoryFileSystem> snapshot = begin(Map.of(
+                COPIED, "true", "cleanup.policy", "compact", "segment.ms", "300", "min.cleanable.dirty.ratio", "0"));
         restart();
         write("twice");
         write("twice");
@@ -315,44 +308,26 @@ class SupersededHistoryTest {
         assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {TIERED, COPIED})
-    void beforeFormat8TieredUploadsWaitAndACopyIsKeptAsOlderBrokersExpect(String setting) {
-        List<MemoryFileSystem> snapshot = begin(setting, 7);
+    @Test
+    void aCopyInTheLayoutOfFormat7StillRestoresAfterSweeps() {
+        List<MemoryFileSystem> snapshot = begin(COPIED);
         write("lost");
         restore(snapshot);
         write("new");
 
+        convertHistories((timeMs, old) -> Map.entry(
+                Origin.topicPrefix(origin.clusterId(), origin.topicId()) + "superseded/0/"
+                        + new Revision(old.copy().lastUploadTerm(), 0) + "/" + Revision.ONLY,
+                Folders.encode(old.copy()::write)));
+
         assertThat(times()).isEmpty();
         assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
-        assertThat(saved(Superseded.NONE)).containsExactly("old", setting.equals(TIERED) ? "lost" : "new");
-
-        upgrade(8);
-        cluster.run(10_000);
-        assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
-        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
-    }
-
-    @Test
-    void beforeFormat8TieredUploadsContinueAfterARecovery() {
-        begin(TIERED, 7);
-        cluster.reassign("t", 1, 2, 3);
-        loseInARecovery("lost");
-        write("new");
-
-        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
-        assertThat(store.objects().keySet()).noneMatch(key -> key.contains("/superseded-histories/"));
-        assertThat(times().stream().map(this::saved)).containsExactly(List.of("old", "lost"));
-        assertThat(alerts()).anyMatch(alert -> alert.supersededMs() == times().get(0));
-
-        upgrade(8);
-        restart();
-        assertThat(times().stream().map(this::saved)).containsExactly(List.of("old", "lost"));
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new", "swept");
     }
 
     @Test
     void aHistoryThatExpiredWhileTheBrokersWereDownLeavesSharedObjects() throws Exception {
-        List<MemoryFileSystem> snapshot = begin(Map.of(TIERED, "true", "retention.ms", "3600000"), 8);
+        List<MemoryFileSystem> snapshot = begin(Map.of(TIERED, "true", "retention.ms", "3600000"));
         write("lost");
         restore(snapshot);
         write("new");
@@ -367,33 +342,23 @@ class SupersededHistoryTest {
     }
 
     @Test
-    void beforeFormat8EachRecoveryKeepsItsHistory() {
-        begin(TIERED, 7);
+    void manifestsInTheLayoutOfFormat7StillRestoreAfterSweeps() {
+        begin(TIERED);
         cluster.reassign("t", 1, 2, 3);
         loseInARecovery("lost");
         write("new");
         loseInARecovery("lost too");
         write("newest");
 
-        assertThat(saved(Superseded.NONE)).containsExactly("old", "new", "newest");
+        convertHistories((timeMs, old) -> Map.entry(
+                Backups.manifestFolder(origin)
+                        + String.format(Locale.ROOT, "-superseded.%013d-%s", timeMs, Revision.ONLY),
+                Folders.encode(old.tiered()::write)));
+
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new", "newest", "swept");
         assertThat(times().stream().map(this::saved))
                 .containsExactly(List.of("old", "lost"), List.of("old", "new", "lost too"));
-    }
-
-    /** An older broker's sweep could not tell the two copies' objects apart. */
-    @Test
-    void beforeFormat8ACopyFromARepeatedTermStaysUntilTheUpgrade() {
-        List<MemoryFileSystem> snapshot = begin(COPIED, 7);
-        restart();
-        write("lost");
-        restore(snapshot);
-        write("new");
-        assertThat(saved(Superseded.NONE)).containsExactly("old", "lost");
-
-        upgrade(8);
-        cluster.run(10_000);
-        assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
-        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+        assertThat(alerts()).anyMatch(alert -> times().contains(alert.supersededMs()));
     }
 
     private void loseInARecovery(String key) {
@@ -432,38 +397,34 @@ class SupersededHistoryTest {
 
     /** Returns a snapshot with one record. */
     private List<MemoryFileSystem> begin(String setting) {
-        return begin(setting, 8);
+        return begin(Map.of(setting, "true"));
     }
 
-    private void upgrade(int formatVersion) {
-        var update = UpdateFeaturesRequest.Update.builder()
-                .feature("flotilla.version")
-                .maxVersionLevel((short) formatVersion)
-                .build();
-        var request =
-                UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
-        assertThat(cluster.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode))
-                .isEqualTo(ErrorCode.NONE);
-        cluster.run(500);
-    }
-
-    private List<MemoryFileSystem> begin(String setting, int formatVersion) {
-        return begin(Map.of(setting, "true"), formatVersion);
-    }
-
-    private List<MemoryFileSystem> begin(Map<String, String> settings, int formatVersion) {
+    private List<MemoryFileSystem> begin(Map<String, String> settings) {
         properties.put("remote.storage.backup.interval.ms", "500");
         properties.put("remote.storage.delete.delay.ms", "0");
         properties.put("feature.auto.upgrade.enable", "false");
         cluster = new CalmCluster(properties);
         store = cluster.addObjectStore();
         cluster.start(3);
-        upgrade(formatVersion);
         cluster.createTopic("t", 1);
         configure(settings);
         origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);
         write("old");
         return snapshots();
+    }
+
+    /** Replaces each superseded history with the object that an older release wrote for it. Then a new leader uploads and sweeps. */
+    private void convertHistories(BiFunction<Long, RestorePoint, Map.Entry<String, byte[]>> oldLayout) {
+        for (long timeMs : times()) {
+            RestorePoint old = store.inspect(
+                    objects -> SupersededHistory.read(objects, origin, timeMs).point());
+            Map.Entry<String, byte[]> object = oldLayout.apply(timeMs, old);
+            store.objects().put(object.getKey(), object.getValue());
+        }
+        store.expire(key -> key.startsWith(SupersededHistory.folder(origin)));
+        restart();
+        write("swept");
     }
 
     private void configure(Map<String, String> settings) {

@@ -17,7 +17,6 @@ import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
-import io.flotilla.wire.message.UpdateFeaturesRequest;
 import java.lang.reflect.RecordComponent;
 import java.util.HashSet;
 import java.util.List;
@@ -66,25 +65,8 @@ public final class AclCluster {
         calm = new CalmCluster(properties);
         calm.start(3);
         admin = newClient();
-        if (overrides.containsKey("feature.auto.upgrade.enable")) {
-            raiseFormat(4);
-        }
-        calm.runUntil(() -> calm.image(1).features().formatVersion() >= 2);
+        calm.runUntil(() -> calm.image(1).features().areHighest());
         create(EVERYTHING.stream().map(right -> creation(admin, right, true)).toList());
-    }
-
-    void raiseFormat(int level) {
-        var update = UpdateFeaturesRequest.Update.builder()
-                .feature("flotilla.version")
-                .maxVersionLevel((short) level)
-                .build();
-        assertThat(errors(ask(
-                        admin,
-                        UpdateFeaturesRequest.builder()
-                                .featureUpdates(List.of(update))
-                                .build())))
-                .isEmpty();
-        awaitImages();
     }
 
     /** Logs in on the client's connection to a broker, for the first time or again. */

@@ -8,7 +8,6 @@ import static io.flotilla.sim.security.RequiredRights.topic;
 import static io.flotilla.sim.security.RequiredRights.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
@@ -26,7 +25,6 @@ import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
 import io.flotilla.wire.message.CreateAclsRequest;
-import io.flotilla.wire.message.CreateAclsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteAclsRequest;
@@ -55,8 +53,6 @@ import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
-import io.flotilla.wire.message.UpdateFeaturesRequest;
-import io.flotilla.wire.message.UpdateFeaturesResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -314,55 +310,10 @@ class AclsTest {
         }
     }
 
-    @Test
-    void aclsWaitForFormatVersionTwoAndRangesForFour() {
-        CalmCluster held = new CalmCluster(Map.of(
-                "authorizer.class.name",
-                AuthorizerProperties.STANDARD,
-                "inter.broker.secret",
-                "known-to-the-brokers-only",
-                "super.users",
-                "User:ANONYMOUS",
-                "feature.auto.upgrade.enable",
-                "false"));
-        held.start(3);
-        assertThat(create(held, "10.0.0.7")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-
-        raiseFormat(held, 3);
-        assertThat(create(held, "*", "10.0.0.0/8")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(create(held, "::1")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(create(held, "10.0.0.7", "0:0:0:0:0:0:0:1")).isEqualTo(ErrorCode.NONE);
-
-        raiseFormat(held, 4);
-        assertThat(held.image(1).acls().all()).hasSize(2);
-        assertThat(create(held, "10.0.0.0/8", "::1")).isEqualTo(ErrorCode.NONE);
-    }
-
-    private static ErrorCode create(CalmCluster on, String... hosts) {
-        CreateAclsRequest request = new CreateAclsRequest(
-                Stream.of(hosts).map(host -> onOrders(host, true)).toList());
-        return on.ask(request, CreateAclsResponse.class, response -> response.results()
-                .get(0)
-                .errorCode());
-    }
-
     private static CreateAclsRequest.Creation onOrders(String host, boolean allows) {
         return new CreateAclsRequest.Creation(
                 ResourceType.TOPIC.code(), "orders", (byte) 3, "User:ANONYMOUS", host, Operation.ALL.code(), (byte)
                         (allows ? 3 : 2));
-    }
-
-    private static void raiseFormat(CalmCluster on, int level) {
-        UpdateFeaturesRequest request = UpdateFeaturesRequest.builder()
-                .featureUpdates(List.of(UpdateFeaturesRequest.Update.builder()
-                        .feature("flotilla.version")
-                        .maxVersionLevel((short) level)
-                        .build()))
-                .build();
-        assertThat(on.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode))
-                .isEqualTo(ErrorCode.NONE);
-        on.runUntil(
-                () -> Stream.of(1, 2, 3).allMatch(id -> on.image(id).features().formatVersion() == level));
     }
 
     /** Kafka once forgot ranges in the check for idempotent producers (KAFKA-20816). */

@@ -87,17 +87,11 @@ final class GroupAclsTest {
     }
 
     @Test
-    void groupsCountFromFormatFiveAlsoOnOpenConnections() {
-        cluster = new AclCluster(Map.of("feature.auto.upgrade.enable", "false", "super.users", "Group:ops"), issuer);
+    void aGroupGivesItsRightsAndMayBeASuperUser() {
+        cluster = new AclCluster(Map.of("super.users", "Group:ops"), issuer);
         SimClient member = cluster.client(EVERYTHING, List.of());
         SimClient operator = cluster.client(List.of(), EVERYTHING);
         cluster.logIn(operator, cluster.follower(), List.of(operator.name(), "ops"));
-        assertThat(createTopic(member)).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-        assertThat(createTopic(operator)).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-        assertThat(self(member).groupsProblem()).contains("flotilla.version 5");
-
-        cluster.raiseFormat(5);
-
         assertThat(createTopic(member)).isEmpty();
         assertThat(createTopic(operator)).isEmpty();
         assertThat(self(member).groupsProblem()).isNull();

@@ -6,19 +6,16 @@ import static io.flotilla.wire.frame.ErrorCode.COORDINATOR_NOT_AVAILABLE;
 import static io.flotilla.wire.frame.ErrorCode.ILLEGAL_GENERATION;
 import static io.flotilla.wire.frame.ErrorCode.INVALID_PRODUCER_EPOCH;
 import static io.flotilla.wire.frame.ErrorCode.INVALID_REGULAR_EXPRESSION;
-import static io.flotilla.wire.frame.ErrorCode.INVALID_REQUEST;
 import static io.flotilla.wire.frame.ErrorCode.INVALID_TXN_STATE;
 import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static io.flotilla.wire.frame.ErrorCode.NOT_ENOUGH_REPLICAS;
 import static io.flotilla.wire.frame.ErrorCode.OPERATION_NOT_ATTEMPTED;
 import static io.flotilla.wire.frame.ErrorCode.PRODUCER_FENCED;
 import static io.flotilla.wire.frame.ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-import static io.flotilla.wire.frame.ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 import static io.flotilla.wire.frame.ErrorCode.TRANSACTION_ABORTABLE;
 import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_MEMBER_ID;
 import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static io.flotilla.wire.frame.ErrorCode.UNSTABLE_OFFSET_COMMIT;
-import static io.flotilla.wire.frame.ErrorCode.UNSUPPORTED_VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.Broker;
@@ -40,8 +37,6 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.DescribeTransactionsResponse;
-import io.flotilla.wire.message.FindCoordinatorRequest;
-import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.JoinGroupRequest;
@@ -480,29 +475,6 @@ class TransactionRequestsTest {
                 .isNull();
         cluster.runUntil(() -> replica(6, TOPIC).lastStableOffset() == 2);
         assertThat(aborted(6)).hasSize(commit ? 0 : 1);
-    }
-
-    @Test
-    void formatVersion1RefusesTransactionsAndWritesNothing() {
-        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", "false"));
-        producer = new ScriptedProducer(cluster);
-        cluster.start(3);
-        FindCoordinatorRequest find =
-                FindCoordinatorRequest.builder().keyType((byte) 1).key("tx").build();
-        FindCoordinatorResponse refused = producer.ask(3, find, 3, FindCoordinatorResponse.class);
-        assertThat(refused.errorCode()).isEqualTo(INVALID_REQUEST.code());
-        assertThat(refused.errorMessage()).contains("flotilla.version=2");
-        assertThat(producer.ask(3, find, 2, FindCoordinatorResponse.class).errorCode())
-                .as("the only error on which librdkafka gives up")
-                .isEqualTo(TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
-
-        producer.createTopics(2);
-        assertThat(producer.init()).isEqualTo(UNSUPPORTED_VERSION);
-        assertThat(cluster.await(producer.produce(2, 12, 0))).isEqualTo(UNSUPPORTED_VERSION);
-        assertThat(cluster.await(producer.commitOffset(5, 1))).isEqualTo(UNSUPPORTED_VERSION);
-        assertThat(producer.writeAbortMarker(2, TOPIC)).isEqualTo(UNSUPPORTED_VERSION);
-        assertThat(List.of(replica(1, "__transaction_state"), replica(2, "__consumer_offsets"), replica(2, TOPIC)))
-                .allSatisfy(replica -> assertThat(replica.logEndOffset()).isZero());
     }
 
     private ListTransactionsResponse list(ListTransactionsRequest request) {

@@ -66,7 +66,6 @@ class ConsoleCertificateTest {
         properties.put("group.initial.rebalance.delay.ms", "0");
         properties.put("console.certificate.login", "true");
         fixture = new ConsoleFixture(dir, false, properties);
-        Await.until("format 4", () -> fixture.broker().image().features().formatVersion() >= 4);
         port = fixture.startConsole(Map.of());
 
         command("topic create orders --partitions 1");
@@ -149,20 +148,6 @@ class ConsoleCertificateTest {
                         .body())
                 .contains("orders")
                 .doesNotContain("payroll");
-    }
-
-    @Test
-    void aLoginWaitsForFormatVersion4(@TempDir Path other) throws Exception {
-        Map<String, String> properties = new HashMap<>(keys("CN=node"));
-        properties.put("listeners", "SSL://" + FreePorts.address());
-        properties.put("ssl.client.auth", "requested");
-        properties.put("console.certificate.login", "true");
-        properties.put("feature.auto.upgrade.enable", "false");
-        try (ConsoleFixture old = new ConsoleFixture(other, false, properties)) {
-            Visitor admin = new Visitor(visitor("CN=admin").http(), "https://127.0.0.1:" + old.startConsole(Map.of()));
-
-            assertThat(admin.submit("/login", "").body()).contains("needs flotilla.version 4");
-        }
     }
 
     /** Follows every link, and loads each page twice, as its live update does. Also opens the sections that a bookmark may name. */

@@ -20,7 +20,7 @@ public final class ReplicaCodes {
     /** The replica is not open: its files are corrupt, or the broker is still reading them. */
     public static final byte NOT_OPENED = 4;
 
-    /** As the term of a {@link ForceReplicaRequest}: the replica gives up its own history. Release 0.6.0 refuses the request. */
+    /** As the term of a {@link ForceReplicaRequest}: the replica gives up its own history.  */
     public static final int YIELD_TERM = -2;
 
     /** A replica's Raft role; the code is the ordinal. */

@@ -30,11 +30,11 @@ public record RaftEntryBatch(Type type, ByteBuf value) {
         LOG_START(1000),
         /** A configuration of the group. The value is opaque here. */
         VOTERS(1001),
-        /** A change of the manifest of tiered storage; since format version 3. The value is opaque here. */
+        /** A change of the manifest of tiered storage. The value is opaque here. */
         MANIFEST(1002),
-        /** The state of a mirror; since format version 4. The value is opaque here. */
+        /** The state of a mirror. The value is opaque here. */
         MIRROR(1003),
-        /** Ends a restored history: the log forgets its producers, whose ids belong to another cluster. Since format version 5; no value. */
+        /** Ends a restored history: the log forgets its producers, whose ids belong to another cluster. No value. */
         RESTORED(1004);
 
         private static final Type[] ALL = values();

@@ -20,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest, FindCoordinatorResponse> {
     private static final int SEVERAL_KEYS_SINCE = 4;
-    /** librdkafka asks with this version at most, whatever its own. */
-    private static final int LIBRDKAFKA_UP_TO = 2;
 
     /** Kafka's error message of a success, before version 4. */
     private static final String FOUND = "NONE";
@@ -95,21 +93,8 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
                     .port(address.port())
                     .build();
         } catch (CoordinatorException e) {
-            return nowhere(
-                    key,
-                    e.error() == ErrorCode.UNSUPPORTED_VERSION ? noTransactions(context) : e.error(),
-                    e.getMessage());
+            return nowhere(key, e.error(), e.getMessage());
         }
-    }
-
-    /**
-     * Java's producer gives up on either, but shows the reason only with the first. librdkafka gives up on the second alone, and
-     * shows the reason; on any other it asks again until the application's time is up.
-     */
-    private static ErrorCode noTransactions(RequestContext context) {
-        return context.apiVersion() > LIBRDKAFKA_UP_TO
-                ? ErrorCode.INVALID_REQUEST
-                : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
 
     private static FindCoordinatorResponse.Coordinator nowhere(String key, ErrorCode error, String message) {

@@ -32,12 +32,8 @@ abstract class AclChangeHandler<Q extends ApiMessage, R extends ApiMessage> exte
     @Override
     public final CompletableFuture<R> handle(RequestContext context, Q request) {
         DescribeAclsHandler.requireAuthorizer(hasAuthorizer);
-        validate(request);
         return super.handle(context, request);
     }
-
-    /** Throws {@link io.flotilla.broker.request.ApiException} to refuse a whole request before the controller sees it. */
-    void validate(Q request) {}
 
     /** Returns the audit record of a created or deleted ACL. */
     static Change change(Acl acl, short errorCode) {

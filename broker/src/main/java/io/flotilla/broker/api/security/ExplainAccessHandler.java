@@ -2,7 +2,6 @@ package io.flotilla.broker.api.security;
 
 import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -26,12 +25,10 @@ import org.jspecify.annotations.Nullable;
 /** ExplainAccess (32110), for {@code acl explain} and the console. It asks the authorizer that decides real requests. */
 public final class ExplainAccessHandler implements Handler<ExplainAccessRequest, ExplainAccessResponse> {
     private final BrokerConfig config;
-    private final MetadataCache metadata;
     private final @Nullable Authorizer authorizer;
 
-    public ExplainAccessHandler(BrokerConfig config, MetadataCache metadata, @Nullable Authorizer authorizer) {
+    public ExplainAccessHandler(BrokerConfig config, @Nullable Authorizer authorizer) {
         this.config = config;
-        this.metadata = metadata;
         this.authorizer = authorizer;
     }
 
@@ -66,8 +63,7 @@ public final class ExplainAccessHandler implements Handler<ExplainAccessRequest,
                 .groups(requester.groups().names())
                 .groupsUnknown(requester.groups().isUnknown())
                 .host(requester.address())
-                .groupsProblem(AuthorizerConfig.groupsProblem(
-                        config, metadata.image().features().formatVersion()));
+                .groupsProblem(AuthorizerConfig.groupsProblem(config));
     }
 
     private ExplainAccessResponse explain(Requester sender, ExplainAccessRequest request) {

@@ -1,8 +1,6 @@
 package io.flotilla.broker.api.txn;
 
-import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Futures;
-import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -27,22 +25,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> {
-    private final FeatureGate gate;
     private final MarkerWriter writer;
 
-    public WriteTxnMarkersHandler(FeatureGate gate, MarkerWriter writer) {
-        this.gate = gate;
+    public WriteTxnMarkersHandler(MarkerWriter writer) {
         this.writer = writer;
     }
 
     @Override
     public CompletableFuture<WriteTxnMarkersResponse> handle(RequestContext context, WriteTxnMarkersRequest request) {
-        try {
-            gate.check();
-        } catch (CoordinatorException e) {
-            ErrorCode error = e.error().isRetriable() ? ErrorCode.NOT_LEADER_OR_FOLLOWER : e.error();
-            return CompletableFuture.completedFuture(response(request, () -> error));
-        }
         List<Supplier<CompletableFuture<ErrorCode>>> writes = new ArrayList<>();
         for (WriteTxnMarkersRequest.Marker marker : request.markers()) {
             for (WriteTxnMarkersRequest.Topic topic : marker.topics()) {

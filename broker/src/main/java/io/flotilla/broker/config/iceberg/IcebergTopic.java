@@ -3,7 +3,6 @@ package io.flotilla.broker.config.iceberg;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
-import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +29,6 @@ public record IcebergTopic(
 
     public static final Property<String> MODE = SECTION.oneOf("iceberg.mode", "off", "raw", "schema")
             .byDefault("off")
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .guardsData()
             .doc(
                     "Keeps the records in an Iceberg table too. raw: values as bytes. schema: columns from each value's schema."
@@ -38,7 +36,6 @@ public record IcebergTopic(
 
     public static final Property<String> TABLE = dottedName("iceberg.table", true)
             .byDefault("")
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .guardsData()
             .in(SECTION)
             .doc("The table, as NAME or NAMESPACE.NAME. Empty: the topic's name in lower case, with _ for . and -."
@@ -47,7 +44,6 @@ public record IcebergTopic(
     public static final Property<Long> HOLD_MS = SECTION.longInteger("iceberg.hold.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("86400000")
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .guardsData()
             .doc(
                     "How long retention and compaction wait for records that the table lacks, in milliseconds. A broker's restart restarts its wait.");
@@ -55,7 +51,6 @@ public record IcebergTopic(
     public static final Property<Long> HOLD_BYTES = SECTION.longInteger("iceberg.hold.bytes")
             .range(0, Long.MAX_VALUE)
             .byDefault("10737418240")
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .guardsData()
             .doc(
                     "How many bytes of a partition may wait for the table, rounded up to segments. Beyond that, the oldest stop waiting.");
@@ -63,28 +58,24 @@ public record IcebergTopic(
     public static final Property<String> PARTITIONING = SECTION.oneOf(
                     "iceberg.partitioning", "auto", "none", "day", "month", "year")
             .byDefault("auto")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc(
                     "Partitions a new table. day, month, year: by the added column `_day`. auto: by the day of `_kafka.timestamp`, or like day in AWS's catalogs.");
 
     public static final Property<String> UPKEEP = SECTION.oneOf("iceberg.upkeep", "auto", "on", "off")
             .byDefault("auto")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc(
                     "Whether brokers expire the table's snapshots and merge its files. auto: if the table has the property `flotilla.upkeep=true`.");
 
     public static final Property<String> DEFAULT_SCHEMA = matching(
                     "iceberg.default.schema", "[\\w.]{0,255}", "latest, or the full name of a Protobuf message")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc(
                     "Decodes JSON and Protobuf values without a schema id by the latest schema of the subject TOPIC-value. Empty: they become error rows.");
 
     public static final Property<String> CONTINUE = matching(
                     "iceberg.continue", "([0-9a-f]{8})?", "the code that flotilla topic describe shows")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc("Continues a table that stopped after a restore or a forced recovery.");
 

@@ -3,7 +3,6 @@ package io.flotilla.broker.config.properties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
-import io.flotilla.wire.format.FormatGate;
 
 /** The properties that say how replicas and leaderships move between brokers. */
 public final class BalanceProperties {
@@ -42,7 +41,6 @@ public final class BalanceProperties {
     public static final Property<LeaderPreference> LEADERS_PREFERENCE = LeaderPreference.property(
                     "default.leaders.preference")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .in(SECTION)
             .doc("The default of a topic's `leaders.preference`, also for internal topics.");
 
@@ -72,7 +70,6 @@ public final class BalanceProperties {
             .range(10, 100)
             .byDefault("85")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_8)
             .doc(
                     "No move of the balancer fills a log directory's disk beyond this share, and replicas leave a directory that passes it."
                             + " `log.dir.min.free.bytes` counts as used. The metadata leader's value applies.");

@@ -11,7 +11,6 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.HostPort;
 import java.util.Collections;
 import java.util.List;
@@ -193,7 +192,6 @@ public final class BrokerProperties {
     public static final Property<Boolean> DEFAULT_DELETION_PROTECTION = TOPICS.bool("default.deletion.protection")
             .byDefault("false")
             .changeable()
-            .since(FormatGate.DELETION_PROTECTION)
             .guardsData()
             .doc(
                     "Set `deletion.protection=true` on new topics, except internal topics and Kafka Streams' repartition topics.");
@@ -201,7 +199,6 @@ public final class BrokerProperties {
     public static final Property<String> TOPIC_RULES = TOPICS.text("topic.rules")
             .byDefault("[]")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc(
                     "The [rules for topics](../operate/apply.md#rules-for-topics), as JSON. Only at run time, and for all brokers.");
@@ -210,7 +207,6 @@ public final class BrokerProperties {
             .range(1, Integer.MAX_VALUE - 8)
             .byDefault("67108864")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .doc(
                     "Largest record accepted in a compressed batch, once decompressed, in bytes. If not set, it grows to 64 times"
                             + " `max.message.bytes`. Compaction and recompression allow at most 64 MiB. Kafka's default is 2 GiB.");
@@ -224,7 +220,6 @@ public final class BrokerProperties {
             .range(1, 15)
             .byDefault("1")
             .changeable()
-            .since(FormatGate.DYNAMIC_REPLICATION_FACTOR)
             .doc("Replicas of each partition of a topic whose creator does not say. While it is not set, it is 3"
                     + " where controller.quorum.voters names three or more brokers. A partition serves while a majority of its"
                     + " replicas is alive, so two replicas survive no failure.");

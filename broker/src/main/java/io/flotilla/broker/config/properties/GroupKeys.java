@@ -1,9 +1,7 @@
 package io.flotilla.broker.config.properties;
 
-import io.flotilla.broker.config.read.KafkaSettings;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
-import io.flotilla.wire.format.FormatGate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +76,6 @@ public final class GroupKeys {
             Property.integer("share.redelivery.backoff.ms")
                     .range(0, MAX_BACKOFF_MS)
                     .byDefault("0")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_5)
                     .doc(
                             "How long a record waits after its first release or expired lock, in milliseconds. Each further wait doubles."));
 
@@ -86,13 +83,11 @@ public final class GroupKeys {
                     "share.redelivery.backoff.max.ms")
             .range(0, MAX_BACKOFF_MS)
             .byDefault(Integer.toString(MAX_BACKOFF_MS))
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .doc("The longest wait before a redelivery, in milliseconds. At least `share.redelivery.backoff.ms`."));
 
     public static final GroupKey<Integer> SHARE_DELAY_MS = plain(Property.integer("share.delivery.delay.ms")
             .range(0, MAX_DELAY_MS)
             .byDefault("0")
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .doc("How old a batch must be before a share group first delivers it, in milliseconds."));
 
     public static final GroupKey<String> DEAD_LETTER_TOPIC = plain(
@@ -119,7 +114,6 @@ public final class GroupKeys {
 
     public static final GroupKey<Long> STREAMS_RECOVERY_LAG = withFallback(
             "streams.acceptable.recovery.lag",
-            FormatGate.SETTINGS_OF_FORMAT_4,
             name -> Property.longInteger(name).range(0, Long.MAX_VALUE).byDefault("10000"),
             "How many offsets of its changelogs a warm-up task may lack when it becomes active.");
 
@@ -127,7 +121,6 @@ public final class GroupKeys {
 
     public static final GroupKey<List<String>> STREAMS_RACK_TAGS = withFallback(
             "streams.rack.aware.assignment.tags",
-            FormatGate.SETTINGS_OF_FORMAT_4,
             name -> Property.parsed(name, ValueType.LIST, TAGS_ALLOWED, GroupKeys::tags)
                     .byDefault(""),
             "The client tags, such as `zone`, whose values should differ between the copies of a task.");
@@ -137,27 +130,21 @@ public final class GroupKeys {
 
     public static final GroupKey<String> STREAMS_ASSIGNOR = plain(Property.oneOf("streams.assignor.name", STICKY)
             .byDefault(STICKY)
-            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .doc("The assignor of a streams group. Flotilla has one, and loads no others."));
 
-    public static final GroupKey<Boolean> PAUSED = internal(Property.bool("paused")
-            .byDefault("false")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
-            .guardsData()
-            .doc("Whether the group's members get no records."));
+    public static final GroupKey<Boolean> PAUSED = internal(
+            Property.bool("paused").byDefault("false").guardsData().doc("Whether the group's members get no records."));
 
     public static final GroupKey<Long> PAUSED_UNTIL_MS = internal(Property.longInteger("paused.until.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("0")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .doc("Pauses the group until this time, in milliseconds since the epoch."));
 
     static {
         // Internal in Kafka too.
         for (String type : List.of("consumer", "share", "streams")) {
-            internal(Property.bool(type + KafkaSettings.ASSIGNOR_OFFLOAD)
+            internal(Property.bool(type + ".assignor.offload.enable")
                     .byDefault("true")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(Property.NO_EFFECT + "large groups are always assigned in the background."));
         }
     }
@@ -241,7 +228,7 @@ public final class GroupKeys {
         String name = "streams.num.warmup.replicas";
         String doc = "Tasks of a streams group that may warm up at a time. At 0, tasks move without a warm-up.";
         return listed(
-                count(name, 2).since(FormatGate.SETTINGS_OF_FORMAT_4).doc(doc),
+                count(name, 2).doc(doc),
                 count("group." + name, 2).doc(doc),
                 null,
                 count("group.streams.max.warmup.replicas", 20).doc("Highest `" + name + "` that a group may set."));
@@ -252,9 +239,7 @@ public final class GroupKeys {
         String doc = "How often the members of a streams group report how much state they have, in milliseconds.";
         Values values = new Values(1, 15_000, 60_000, INT_MAX, INT_MAX);
         return listed(
-                values.draft(name, values.usual)
-                        .since(FormatGate.SETTINGS_OF_FORMAT_4)
-                        .doc(doc),
+                values.draft(name, values.usual).doc(doc),
                 values.draft("group." + name, values.usual).doc(doc),
                 values.draft("group.streams.min.task.offset.interval.ms", values.min)
                         .doc("Lowest `" + name + "` that a group may set."),
@@ -271,13 +256,8 @@ public final class GroupKeys {
         return tags;
     }
 
-    private static <T> GroupKey<T> withFallback(
-            String name, FormatGate gate, Function<String, Property.Draft<T>> named, String doc) {
-        return listed(
-                named.apply(name).since(gate).doc(doc),
-                named.apply("group." + name).doc(doc),
-                null,
-                null);
+    private static <T> GroupKey<T> withFallback(String name, Function<String, Property.Draft<T>> named, String doc) {
+        return listed(named.apply(name).doc(doc), named.apply("group." + name).doc(doc), null, null);
     }
 
     private static Property.Draft<Integer> count(String name, int byDefault) {

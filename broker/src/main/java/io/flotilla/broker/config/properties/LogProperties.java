@@ -2,7 +2,6 @@ package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
-import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 
 /** What counts for the logs of topics that do not say it themselves; see {@link TopicProperties} for the topics' names. */
@@ -135,7 +134,6 @@ public final class LogProperties {
     public static final Property<Boolean> CLEANUP_PAUSED = SEGMENTS.bool("log.cleanup.paused")
             .byDefault("false")
             .changeable()
-            .since(FormatGate.CLEANUP_PAUSE)
             .guardsData()
             .doc("Pause retention, compaction and the deletion of switched-off backups, except for internal topics."
                     + " A forced recovery of the cluster metadata sets it, because older topic settings may be back.");

@@ -3,7 +3,6 @@ package io.flotilla.broker.config.properties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
-import io.flotilla.wire.format.FormatGate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -24,25 +23,20 @@ public record RetentionHold(List<String> groups, long maxMs, long maxBytes) {
     public static final Property<List<String>> GROUPS = SECTION.parsed(
                     "retention.hold.groups", ValueType.LIST, ALLOWED, RetentionHold::parseGroups)
             .byDefault("")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc(
                     "Retention waits until these groups have finished a record; see [holds](../develop/groups.md#keep-unread-records).");
     public static final Property<Long> MS = SECTION.longInteger("retention.hold.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("604800000")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc(
                     "How long expired records wait for those groups, in milliseconds. A broker's restart restarts its wait.");
     public static final Property<Long> BYTES = SECTION.longInteger("retention.hold.bytes")
             .range(0, Long.MAX_VALUE)
             .byDefault("10737418240")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .guardsData()
             .doc("How many expired bytes of a partition wait for those groups, rounded up to segments.");
-
-    public static final List<String> NAMES = SECTION.names();
 
     /** Takes what is set on a topic, which the metadata leader has checked. */
     public static RetentionHold of(Map<String, String> topic) {

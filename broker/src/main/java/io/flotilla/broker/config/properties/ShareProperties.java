@@ -3,7 +3,6 @@ package io.flotilla.broker.config.properties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
-import io.flotilla.wire.format.FormatGate;
 import org.jspecify.annotations.NullMarked;
 
 /** The properties of delivery to share groups that no group can override. */
@@ -21,7 +20,6 @@ public final class ShareProperties {
                     "errors.deadletterqueue.topic.name.prefix", ValueType.STRING, "any text", text -> text)
             .byDefault("dlq.")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .doc(
                     "Share groups write dead letters only to topics whose name starts with this. Empty allows any name, and so does the default while ACLs are on.");
 
@@ -29,7 +27,6 @@ public final class ShareProperties {
                     "errors.deadletterqueue.auto.create.topics.enable")
             .byDefault("false")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .doc("Create a share group's dead-letter topic when its first dead letter is due.");
 
     private ShareProperties() {}

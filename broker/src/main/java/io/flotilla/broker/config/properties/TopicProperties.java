@@ -11,7 +11,6 @@ import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.TopicProperty.Synonym;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
-import io.flotilla.wire.format.FormatGate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +72,6 @@ public final class TopicProperties {
             MirrorPolicy.PROTECTION,
             bool("deletion.protection")
                     .byDefault("false")
-                    .since(FormatGate.DELETION_PROTECTION)
                     .guardsData()
                     .doc(
                             "Refuse to delete or trim the topic. Retention and compaction still apply; see [protection](../operate/apply.md#deletion-protection)."));
@@ -233,7 +231,6 @@ public final class TopicProperties {
             MirrorPolicy.OWN_VALIDATION,
             bool("confluent.key.schema.validation")
                     .byDefault("false")
-                    .since(FormatGate.SCHEMA_VALIDATION)
                     .guardsData()
                     .doc(
                             "Refuse records whose key names no schema of the topic's subject; see [validation](../develop/schemas.md#validation)."));
@@ -242,14 +239,12 @@ public final class TopicProperties {
             MirrorPolicy.OWN_VALIDATION,
             bool("confluent.value.schema.validation")
                     .byDefault("false")
-                    .since(FormatGate.SCHEMA_VALIDATION)
                     .guardsData()
                     .doc("Refuse records whose value names no schema of the topic's subject."));
 
     public static final TopicProperty<SubjectStrategy> KEY_SUBJECT_STRATEGY = effective(
             MirrorPolicy.OWN_VALIDATION,
             SubjectStrategy.property("confluent.key.subject.name.strategy")
-                    .since(FormatGate.SCHEMA_VALIDATION)
                     .guardsData()
                     .doc(
                             "The subject for validating keys: TOPIC-key, the record type's full name, or TOPIC- and that name."));
@@ -257,7 +252,6 @@ public final class TopicProperties {
     public static final TopicProperty<SubjectStrategy> VALUE_SUBJECT_STRATEGY = effective(
             MirrorPolicy.OWN_VALIDATION,
             SubjectStrategy.property("confluent.value.subject.name.strategy")
-                    .since(FormatGate.SCHEMA_VALIDATION)
                     .guardsData()
                     .doc(
                             "The subject for validating values: TOPIC-value, the record type's full name, or TOPIC- and that name."));
@@ -266,7 +260,6 @@ public final class TopicProperties {
             MirrorPolicy.OWN_VALIDATION,
             oneOf("schema.validation.mode", "id", "payload")
                     .byDefault("id")
-                    .since(FormatGate.SCHEMA_VALIDATION)
                     .guardsData()
                     .doc(
                             "What validation checks. id: the schema's id. payload: also that the data matches the schema, which costs more CPU."));
@@ -342,7 +335,6 @@ public final class TopicProperties {
     public static final TopicProperty<LeaderPreference> LEADERS_PREFERENCE = effective(
             MirrorPolicy.OWN_RACKS,
             LeaderPreference.property("leaders.preference")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(
                             "The racks that should lead the topic's partitions; see [leader racks](../operate/balancing.md#leaders-where-the-clients-are)."),
             as(BalanceProperties.LEADERS_PREFERENCE));
@@ -374,7 +366,6 @@ public final class TopicProperties {
             MirrorPolicy.OWN_TIERING,
             bool("backup.enable")
                     .byDefault("false")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_5)
                     .guardsData()
                     .doc(
                             "Saves the topic's records to the object store for a restore, whatever its cleanup policy. Switching it off deletes"
@@ -421,7 +412,6 @@ public final class TopicProperties {
             longInteger("remote.copy.lag.ms")
                     .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
                     .byDefault("0")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(
                             "With tiered storage: uploads wait until a segment's newest record is this old, in milliseconds, or"
                                     + " remote.copy.lag.bytes is reached; 0: they never wait; -1: as local.retention.ms."),
@@ -432,7 +422,6 @@ public final class TopicProperties {
             longInteger("remote.copy.lag.bytes")
                     .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
                     .byDefault("-1")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(
                             "With tiered storage: uploads wait until this many bytes follow a segment, or remote.copy.lag.ms is"
                                     + " reached; 0: they never wait; -1: as local.retention.bytes."),

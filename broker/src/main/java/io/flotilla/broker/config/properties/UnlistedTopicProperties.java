@@ -12,14 +12,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UnlistedTopicProperties {
     public static final TopicProperty<String> IMPLICIT = unlisted(Property.text("internal.implicit.settings")
-            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .doc("The names of the topic's settings that brokers describe as defaults."));
 
     public static final TopicProperty<Long> TIMESTAMP_DIFFERENCE_MAX_MS = new TopicProperty<>(
             Property.longInteger("message.timestamp.difference.max.ms")
                     .range(0, Long.MAX_VALUE)
                     .byDefault("9223372036854775807")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
                     .doc("Lowers message.timestamp.before.max.ms and message.timestamp.after.max.ms to this value."),
             List.of(),
             MirrorPolicy.IF_SET);
@@ -27,10 +25,8 @@ public final class UnlistedTopicProperties {
     /** Described only where set, so that a reconciler finds what it has written. */
     public static final List<TopicProperty<?>> OF_KAFKA_3 = List.of(
             unlisted(Property.text("message.format.version")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
                     .doc(Property.NO_EFFECT + "records always have the format of Kafka 0.11 and later.")),
             unlisted(Property.bool("message.downconversion.enable")
-                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
                     .doc(Property.NO_EFFECT + "brokers never convert records to an older format.")),
             TIMESTAMP_DIFFERENCE_MAX_MS);
 

@@ -3,7 +3,6 @@ package io.flotilla.broker.config.properties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.log.remote.MergeRule;
-import io.flotilla.wire.format.FormatGate;
 import org.jspecify.annotations.NullMarked;
 
 /** The properties that say what tiered storage uploads and keeps. {@link RemoteStorageProperties} has those of the store and of reads. */
@@ -27,14 +26,12 @@ public final class UploadProperties {
             .range(Tiering.AS_LOCAL_RETENTION, Long.MAX_VALUE)
             .byDefault("0")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .doc("The default of a topic's `remote.copy.lag.ms`.");
 
     public static final Property<Long> COPY_LAG_BYTES = SECTION.longInteger("log.remote.copy.lag.bytes")
             .range(Tiering.AS_LOCAL_RETENTION, Long.MAX_VALUE)
             .byDefault("-1")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .doc("The default of a topic's `remote.copy.lag.bytes`.");
 
     public static final Property<Integer> OBJECT_BYTES = SECTION.integer("remote.storage.object.bytes")
@@ -77,7 +74,6 @@ public final class UploadProperties {
             .range(0, Long.MAX_VALUE)
             .byDefault("86400000")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .guardsData()
             .doc(
                     "How long deleted topics and records stay in the object store, where `topic restore` finds them, in milliseconds.");
@@ -85,7 +81,6 @@ public final class UploadProperties {
     public static final Property<Boolean> BACKUP = SECTION.bool("log.backup.enable")
             .byDefault("false")
             .changeable()
-            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .guardsData()
             .doc("The default of a topic's `backup.enable`.");
     public static final Property<Long> GENERATION_MAX_AGE_MS = SECTION.longInteger("backup.generation.max.age.ms")

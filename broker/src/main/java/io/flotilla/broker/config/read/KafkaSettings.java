@@ -1,6 +1,5 @@
 package io.flotilla.broker.config.read;
 
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** The broker settings of Kafka that Flotilla does not implement, read from {@code kafka-settings.txt}. Immutable. */
 @NullMarked
 public final class KafkaSettings {
-    /** Ends the names of Kafka's internal settings, of groups and of brokers, that format version 3 does not know. */
-    public static final String ASSIGNOR_OFFLOAD = ".assignor.offload.enable";
 
     private static final SortedMap<String, Row> ROWS = load();
 
@@ -68,9 +65,6 @@ public final class KafkaSettings {
             }
             if (dynamic) {
                 draft.changeable();
-            }
-            if (exactName.endsWith(ASSIGNOR_OFFLOAD)) {
-                draft.since(FormatGate.SETTINGS_OF_FORMAT_4);
             }
             return draft.doc(
                     unsafe ? "Only the default is accepted: " + reason + "." : Property.NO_EFFECT + reason + ".");

@@ -8,7 +8,6 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.RefusalPhrases;
@@ -53,7 +52,6 @@ public final class IcebergRules {
         if (!next.isOn() || next.mode() == IcebergTopic.of(before).mode()) {
             return;
         }
-        Refusal.unlessFormat(IcebergTopic.MODE.name(), FormatGate.ICEBERG_TABLES, state.features);
         if (TopicNames.isInternal(topic) || SchemasTopic.isReserved(topic, state.featureSupport.values())) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG, "Topic '" + topic + "' is internal, and cannot have an Iceberg table");

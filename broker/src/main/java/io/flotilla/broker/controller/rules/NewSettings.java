@@ -11,7 +11,6 @@ import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,13 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class NewSettings {
     private static final Logger LOG = LoggerFactory.getLogger(NewSettings.class);
 
-    /** A broker of format version 1 fails to open a replica whose configuration has a smaller value. */
-    private static final Map<String, Long> FORMAT_1_MINIMUMS = Map.of(
-            "retention.bytes", -1L,
-            "log.retention.bytes", -1L,
-            "index.interval.bytes", 256L,
-            "log.index.interval.bytes", 256L);
-
     private final ConfigResource resource;
     private final SortedMap<String, String> values = new TreeMap<>();
 
@@ -47,25 +39,15 @@ public final class NewSettings {
     public void requireReadable(FeatureLevels features) {
         if (resource.type() != ConfigResource.CLIENT_METRICS) {
             for (String name : values.keySet()) {
-                scope().find(name).ifPresent(setting -> Refusal.unlessFormat(setting, features));
+                scope().find(name)
+                        .flatMap(Property::gate)
+                        .ifPresent(gate -> Refusal.unlessFormat(name, gate, features));
             }
         }
         Property<Integer> perIp = BrokerProperties.MAX_CONNECTIONS_PER_IP;
         if (scope() == SettingScope.BROKER && perIp.valueIn(values) == 0) {
             Refusal.unlessFormat(perIp + "=0", FormatGate.ZERO_CONNECTIONS_PER_IP, features);
         }
-        if (features.allows(FormatGate.LOWER_SETTING_MINIMUMS)) {
-            return;
-        }
-        values.forEach((name, value) -> {
-            Long minimum = FORMAT_1_MINIMUMS.get(name);
-            if (minimum != null && Long.parseLong(value.trim()) < minimum) {
-                throw new Refusal(
-                        ErrorCode.INVALID_CONFIG,
-                        "%s must be %d or more while the cluster is at format version 1; %d has the same effect"
-                                .formatted(name, minimum, minimum));
-            }
-        });
     }
 
     /** Logs a warning if a leader preference names racks without a broker. It is no error, since their brokers may join later. */

@@ -3,8 +3,6 @@ package io.flotilla.broker.controller.rules;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.StickySettings;
 import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.wire.format.FormatGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +20,7 @@ public final class OmittedSettings {
      * @param decided the names that the request gives a value or resets
      */
     public static void keep(
-            ConfigResource resource,
-            Map<String, String> before,
-            Map<String, String> after,
-            Set<String> decided,
-            FeatureLevels features) {
+            ConfigResource resource, Map<String, String> before, Map<String, String> after, Set<String> decided) {
         List<String> implicit = ImplicitSettings.of(decided.contains(ImplicitSettings.NAME) ? after : before);
         List<String> kept = new ArrayList<>();
         before.forEach((name, value) -> {
@@ -36,7 +30,7 @@ public final class OmittedSettings {
                 kept.add(name);
             }
         });
-        if (resource.type() == ConfigResource.TOPIC && features.allows(FormatGate.SETTINGS_OF_FORMAT_6)) {
+        if (resource.type() == ConfigResource.TOPIC) {
             if (!decided.contains(ImplicitSettings.NAME)) {
                 after.remove(ImplicitSettings.NAME);
             }

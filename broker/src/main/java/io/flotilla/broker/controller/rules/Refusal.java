@@ -1,6 +1,5 @@
 package io.flotilla.broker.controller.rules;
 
-import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.format.FormatGate;
@@ -29,11 +28,6 @@ public final class Refusal extends RuntimeException {
 
     public short code() {
         return error.code();
-    }
-
-    /** Refuses a setting whose own gate is still closed. */
-    static void unlessFormat(Property<?> setting, FeatureLevels features) {
-        setting.gate().ifPresent(gate -> unlessFormat(setting.name(), gate, features));
     }
 
     /** Refuses a setting that brokers of an older format would ignore. */

@@ -3,7 +3,6 @@ package io.flotilla.broker.controller.rules;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.telemetry.subscription.Subscription;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.SortedMap;
 import org.jspecify.annotations.NullMarked;
@@ -27,12 +26,6 @@ public final class SubscriptionRules {
     public SortedMap<String, String> current(String name) {
         if (name.isEmpty()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "The name of a subscription must not be empty");
-        }
-        if (!state.features.allows(FormatGate.CLIENT_METRICS)) {
-            throw new Refusal(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "Subscriptions to client metrics need flotilla.version %d, and the cluster is at %d; finish the upgrade"
-                            .formatted(FormatGate.CLIENT_METRICS.since(), state.features.formatVersion()));
         }
         return state.clientMetrics.getOrDefault(name, TreePMap.empty());
     }

@@ -15,9 +15,7 @@ import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
-import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -26,11 +24,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TieringRules {
     private final ConfigLayers layers;
-    private final FeatureLevels features;
 
-    public TieringRules(ConfigLayers layers, FeatureLevels features) {
+    public TieringRules(ConfigLayers layers) {
         this.layers = layers;
-        this.features = features;
     }
 
     /**
@@ -108,9 +104,6 @@ public final class TieringRules {
                 layers.value(RemoteStorageProperties.ENABLE),
                 "Tiered storage is off in this cluster. Set remote.log.storage.system.enable=true and remote.storage.url on"
                         + " every broker first");
-        require(
-                features.allows(FormatGate.TIERED_STORAGE),
-                "Tiered storage needs format version 3, and the cluster is at " + features.formatVersion());
         require(!TopicNames.isInternal(topic), "The internal topic " + topic + " cannot use tiered storage");
     }
 

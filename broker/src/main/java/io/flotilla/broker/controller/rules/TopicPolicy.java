@@ -7,9 +7,7 @@ import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.topicrules.AllowedValues;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.RefusalPhrases;
@@ -51,7 +49,7 @@ public final class TopicPolicy {
     }
 
     /** Checks the rules themselves, if these settings of brokers have any. */
-    public static void checkRules(ConfigResource brokers, Map<String, String> settings, FeatureLevels features) {
+    public static void checkRules(ConfigResource brokers, Map<String, String> settings) {
         List<TopicRule> rules;
         try {
             rules = TopicRule.parseAll(settings.getOrDefault(SETTING, "[]"));
@@ -60,12 +58,6 @@ public final class TopicPolicy {
         }
         if (!rules.isEmpty() && !brokers.isAllBrokers()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, SETTING + " can only be set for all brokers");
-        }
-        if (rules.stream().anyMatch(rule -> rule.table() != null)) {
-            Refusal.unlessFormat("A rule with " + TopicRule.TABLE, FormatGate.TOPIC_RULE_EXTENSIONS, features);
-        }
-        if (rules.stream().anyMatch(TopicRule::hasTotals)) {
-            Refusal.unlessFormat("A total in " + SETTING, FormatGate.TOPIC_RULE_EXTENSIONS, features);
         }
     }
 

@@ -24,11 +24,6 @@ public final class ValidationRules {
     }
 
     public void check(Map<String, String> configs) {
-        for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
-            if (configs.containsKey(property.name())) {
-                Refusal.unlessFormat(property.property(), state.features);
-            }
-        }
         if (SchemaValidation.of(configs, layers).isOn() && TopicProperties.DEAD_LETTERS.value(configs, layers)) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG,

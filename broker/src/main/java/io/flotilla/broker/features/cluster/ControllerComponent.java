@@ -148,7 +148,7 @@ public final class ControllerComponent implements Component {
         VoterChanges voterChanges = new VoterChanges(parts::metadataReplica, clock);
         NewLeaders newLeaders = new NewLeaders(parts.view(), clock);
         return List.of(
-                new CreateAclsHandler(leader, parts.metadata(), AuthorizerConfig.isOn(parts.config())),
+                new CreateAclsHandler(leader, AuthorizerConfig.isOn(parts.config())),
                 new DeleteAclsHandler(leader, AuthorizerConfig.isOn(parts.config())),
                 new CreateTopicsHandler(leader, newLeaders, parts.quotas()),
                 new CreatePartitionsHandler(leader, newLeaders, parts.quotas()),

@@ -42,7 +42,7 @@ public final class DescribeComponent implements Component {
         return List.of(
                 parts.upToDate(new DescribeAclsHandler(parts.metadata(), AuthorizerConfig.isOn(config))),
                 new UpToDateHandler<>(
-                        new ExplainAccessHandler(config, parts.metadata(), parts.authorizer()),
+                        new ExplainAccessHandler(config, parts.authorizer()),
                         parts.assignments()::refreshed,
                         (context, request) -> ExplainAccessHandler.asksForDecision(request)),
                 new UpToDateHandler<>(metadataHandler, parts.assignments()::refreshed, metadataHandler::asksForMore),

@@ -17,7 +17,6 @@ import io.flotilla.broker.fitness.Reason;
 import io.flotilla.broker.fitness.StatusExchange;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.raft.quorum.NodeSet;
-import io.flotilla.wire.format.FormatGate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -84,9 +83,6 @@ public final class FitnessComponent implements Component {
     }
 
     private void poll(Map<Integer, Integer> interruptions) {
-        if (!parts.metadata().image().features().allows(FormatGate.BROKER_STATUS)) {
-            return;
-        }
         exchange.poll(interruptions);
         NodeSet now = parts.fitness().unfitBrokers();
         if (!now.equals(unfit)) {

@@ -13,20 +13,16 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.Handler;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Authentication of clients: the listeners' authenticators, and the cluster's SCRAM users. */
 @NullMarked
 public final class AuthenticationComponent implements Component {
-    private static final Logger LOG = LoggerFactory.getLogger(AuthenticationComponent.class);
 
     private final BrokerParts parts;
     private final MetadataLeader leader;
@@ -81,9 +77,6 @@ public final class AuthenticationComponent implements Component {
 
     @Override
     public void metadataChanged(MetadataImage image) {
-        if (!loaded && initialUsers.arePending(image) && !image.features().allows(FormatGate.SCRAM_USERS)) {
-            LOG.info("The first users wait for flotilla.version 2, which needs every voter to have started");
-        }
         loaded = true;
         if (!image.scramUsers().equals(lastUsers)) {
             lastUsers = image.scramUsers();

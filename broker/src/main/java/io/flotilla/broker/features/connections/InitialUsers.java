@@ -10,7 +10,6 @@ import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Upsertion;
 import io.flotilla.wire.sasl.ScramMechanism;
@@ -75,11 +74,11 @@ final class InitialUsers {
     }
 
     /**
-     * Whether the broker should wait for the users before it is ready. At format version 1 it must not, or the brokers that version 2
-     * waits for might never start. The wait is limited because in a rolling restart the metadata leader may get the property last.
+     * Whether the broker should wait for the users before it is ready. The wait is limited because in a rolling restart the
+     * metadata leader may get the property last.
      */
     boolean delayReadiness(MetadataImage image) {
-        return arePending(image) && image.features().allows(FormatGate.SCRAM_USERS) && waitedMs < MAX_WAIT_MS;
+        return arePending(image) && waitedMs < MAX_WAIT_MS;
     }
 
     private Map<String, Secret> read(String file) throws IOException {
@@ -97,7 +96,7 @@ final class InitialUsers {
         MetadataImage image = parts.metadata().image();
         if (!arePending(image)) {
             task.stop();
-        } else if (parts.leadsMetadata() && image.features().allows(FormatGate.SCRAM_USERS)) {
+        } else if (parts.leadsMetadata()) {
             byte[] key = parts.environment().random().secretBytes(ScramUsers.KEY_BYTES);
             return CompletableFuture.supplyAsync(
                             this::derive, parts.environment().scheduler().blocking())

@@ -21,9 +21,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.internaltopic.ExpiryTime;
-import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.memory.Pool;
-import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.client.InternalTopics;
@@ -42,10 +40,8 @@ import io.flotilla.broker.txnpartition.HangingTransactions;
 import io.flotilla.broker.txnpartition.MarkerWriter;
 import io.flotilla.broker.txnpartition.VerifiedAppends;
 import io.flotilla.log.model.LogId;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /** Producer ids and transactions: the coordinators on {@code __transaction_state}, and the part of partition leaders. */
@@ -58,7 +54,6 @@ public final class TransactionComponent implements Component {
     private final InternalTopics internalTopics;
     private final ProducerIds producerIds;
     private final PeriodicTask idRefills;
-    private final FeatureGate gate;
     private final StateMemory heap;
     private final TransactionCoordinators coordinators;
     private final TransactionVerifier verifier;
@@ -79,13 +74,9 @@ public final class TransactionComponent implements Component {
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.producerIds = new ProducerIds(loop, nodeId, parts.controller());
         this.idRefills = PeriodicTask.every(loop, ID_REFILL_MS, producerIds::refill);
-        // A broker of format version 1 cannot read what transactions write.
-        this.gate = parts.gate(Feature.FORMAT, FormatGate.TRANSACTIONS.since());
-        FeatureGate reservations = parts.gate(Feature.FORMAT, FormatGate.RESERVED_TRANSACTION_PARTITIONS.since());
         TransactionServices services = new TransactionServices(
                 settings,
                 parts.rules().transactions(),
-                reservations::isOpen,
                 heap,
                 clock,
                 producerIds::next,
@@ -100,8 +91,8 @@ public final class TransactionComponent implements Component {
                                 "flotilla_transactions_aborted",
                                 "Transactions that this broker aborted as coordinator"));
         this.coordinators = new TransactionCoordinators(
-                services, gate, parts.metadata(), parts.leaders(), parts.fitness(), this::createTopic);
-        this.verifier = new TransactionVerifier(loop, coordinators, channel, reservations::isOpen);
+                services, parts.metadata(), parts.leaders(), parts.fitness(), this::createTopic);
+        this.verifier = new TransactionVerifier(loop, coordinators, channel);
         this.appends = new VerifiedAppends(verifier);
         this.markers = new MarkerWriter(parts.metadata(), parts.replicas(), groups.coordinators(), clock);
         HangingTransactions hanging = new HangingTransactions(
@@ -116,10 +107,7 @@ public final class TransactionComponent implements Component {
                                 "flotilla_transactions_hanging_ended",
                                 "Hanging transactions that this broker ended as partition leader"));
         long intervalMs = settings.timeoutCheckIntervalMs();
-        this.hangingCheck = PeriodicTask.everyAsync(
-                loop,
-                intervalMs,
-                () -> gate.isOpen() ? hanging.check(intervalMs) : CompletableFuture.completedFuture(null));
+        this.hangingCheck = PeriodicTask.everyAsync(loop, intervalMs, () -> hanging.check(intervalMs));
     }
 
     private static StateMemory stateMemory(BrokerParts parts) {
@@ -187,7 +175,7 @@ public final class TransactionComponent implements Component {
                         commitOffsets::namesNoKnownPartition,
                         commitOffsets::namesNoKnownPartition),
                 new EndTxnHandler(coordinators),
-                new WriteTxnMarkersHandler(gate, markers),
+                new WriteTxnMarkersHandler(markers),
                 new DescribeTransactionsHandler(coordinators),
                 new ListTransactionsHandler(
                         coordinators,

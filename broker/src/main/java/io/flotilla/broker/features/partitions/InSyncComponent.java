@@ -1,14 +1,11 @@
 package io.flotilla.broker.features.partitions;
 
 import io.flotilla.broker.component.Component;
-import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
-import io.flotilla.broker.fitness.PeerDisks;
 import io.flotilla.broker.lifecycle.CatchUp;
 import io.flotilla.broker.lifecycle.SpaceShortage;
 import io.flotilla.log.dir.LogDirectory;
-import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports in-sync replicas to the other brokers once they can read such reports, and keeps the broker from being ready until its
- * replicas have caught up, and again while some have fallen behind or lack free space.
+ * Keeps the broker from being ready until its replicas have caught up, and again while some have fallen behind or lack free space.
  */
 @NullMarked
 public final class InSyncComponent implements Component {
@@ -53,27 +49,10 @@ public final class InSyncComponent implements Component {
                 parts.leaders(),
                 parts.view(),
                 parts.environment().clock());
-        this.shortage = new SpaceShortage(
-                parts.config().nodeId(),
-                parts.replicas(),
-                parts.metadata(),
-                parts.fitness(),
-                new PeerDisks(parts.peers()),
-                parts.config().get(StorageProperties.MIN_FREE_BYTES));
-        this.poll = PeriodicTask.adaptive(
-                parts.metadataLoop(), POLL_MS, () -> checkSpace().thenCompose(checked -> check()));
+        this.shortage = new SpaceShortage(parts.config().nodeId(), parts.replicas(), parts.metadata(), parts.fitness());
+        this.poll = PeriodicTask.adaptive(parts.metadataLoop(), POLL_MS, this::check);
         // A condition of its own, so that a broker with a full disk still completes its start.
         parts.health().require("space", () -> spaceProblem);
-    }
-
-    @Override
-    public void start() {
-        // Not in metadataChanged: the metadata partition has a leader before this broker is registered.
-        parts.metadata().subscribe(image -> {
-            if (image.features().allows(FormatGate.IN_SYNC_REPORTS)) {
-                parts.shards().enableReports();
-            }
-        });
     }
 
     @Override
@@ -81,8 +60,7 @@ public final class InSyncComponent implements Component {
         poll.start(0);
     }
 
-    /** Completes on the metadata loop. */
-    private CompletionStage<Void> checkSpace() {
+    private void checkSpace() {
         List<LogDirectory> before = full;
         full = parts.directories()
                 .working()
@@ -94,15 +72,7 @@ public final class InSyncComponent implements Component {
             hasCaughtUp = false;
             problem = CATCHING_UP;
         }
-        if (full.isEmpty()) {
-            spaceProblem = null;
-            return CompletableFuture.completedFuture(null);
-        }
-        return shortage.makesUnready(full).thenAcceptAsync(this::concludeSpace, parts.metadataLoop());
-    }
-
-    private void concludeSpace(boolean isUnready) {
-        String found = isUnready
+        String found = !full.isEmpty() && shortage.makesUnready(full)
                 ? "replicas take no records, because log directories are short of space: "
                         + names(full.stream()
                                 .map(directory -> directory.path().toString())
@@ -115,6 +85,7 @@ public final class InSyncComponent implements Component {
     }
 
     private CompletionStage<Long> check() {
+        checkSpace();
         if (hasCaughtUp) {
             return catchUp.fallenBehind().thenApplyAsync(this::concludeWatch, parts.metadataLoop());
         }

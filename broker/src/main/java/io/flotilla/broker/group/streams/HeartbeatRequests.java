@@ -6,7 +6,6 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.membership.Heartbeat;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.StaticMembers;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
 import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
@@ -23,14 +22,11 @@ final class HeartbeatRequests {
     private HeartbeatRequests() {}
 
     /** Checks all that does not depend on the group. */
-    static void check(StreamsGroupHeartbeatRequest request, int formatVersion) {
+    static void check(StreamsGroupHeartbeatRequest request) {
         require(!request.groupId().isBlank(), "The group id must not be empty.");
         require(!request.memberId().isBlank(), "The member id must not be empty.");
         require(request.rackId() == null || !request.rackId().isBlank(), "The rack id must not be empty.");
         require(request.instanceId() == null || !request.instanceId().isBlank(), "The instance id must not be empty.");
-        require(
-                request.instanceId() == null || FormatGate.STREAMS_EXTENSIONS.isOpenAt(formatVersion),
-                "Static members of streams groups need flotilla.version 4. Finish the upgrade, or unset group.instance.id.");
         require(request.memberEpoch() >= StaticMembers.AWAY, "The member epoch must be -2 or more.");
         require(
                 request.memberEpoch() != StaticMembers.AWAY || request.instanceId() != null,

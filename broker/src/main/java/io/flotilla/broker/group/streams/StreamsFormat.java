@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamsFormat implements GroupFormat<Application, StreamsGroupMemberMetadataValue, TaskCopy> {
     static final int TOPOLOGY = 23;
 
-    /** Flotilla's own type, since format version 4. Kafka leaves descriptions to a plug-in. */
+    /** Flotilla's own type. Kafka leaves descriptions to a plug-in. */
     static final int DESCRIPTION = 10_000;
 
     private static final Types TYPES = new Types(17, 19, 20, 21, 22, List.of(TOPOLOGY, DESCRIPTION));

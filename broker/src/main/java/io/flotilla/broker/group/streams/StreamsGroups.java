@@ -26,7 +26,6 @@ import io.flotilla.broker.group.streams.topology.TopologyRules;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeResponse;
@@ -91,7 +90,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
     /** Lets a member join, stay or leave. */
     public Outcome<HeartbeatResult> heartbeat(StreamsGroupHeartbeatRequest request, Caller caller) {
         MetadataImage image = metadata.get();
-        HeartbeatRequests.check(request, image.features().formatVersion());
+        HeartbeatRequests.check(request);
         notes.prune(groupIds());
         boolean joins = request.memberEpoch() == HeartbeatRequests.JOIN;
         var change = open(request.groupId(), joins);
@@ -119,7 +118,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
             note.uploads.restarted();
         }
         noteShutdown(request);
-        if (caller.version() > 0 && image.features().allows(FormatGate.STREAMS_EXTENSIONS)) {
+        if (caller.version() > 0) {
             warmups.measure(group, request.memberId(), topology, image);
             response.topologyDescriptionRequired(
                     member.topologyEpoch() == topology.epoch() && note.uploads.ask(group.state(), clock.millis()));
@@ -138,7 +137,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
 
     /** Stores the description of a group's topology that a member uploads. */
     public Outcome<Boolean> describeTopology(StreamsGroupTopologyDescriptionUpdateRequest request) {
-        TopologyUploads.check(request, metadata.get().features().formatVersion());
+        TopologyUploads.check(request);
         var change = open(request.groupId(), false);
         notes.of(request.groupId()).uploads.store(change, request);
         return change.finish(true);

@@ -112,7 +112,7 @@ final class StreamsRules implements GroupRules<Application, StreamsGroupMemberMe
         Map<String, SortedSet<TaskCopy>> targets = new TreeMap<>();
         StickyAssignor.assign(
                         tasks(group.state(), image),
-                        new StickyAssignor.Copies(group.state().standbys(), WarmupWatch.limit(config, image)),
+                        new StickyAssignor.Copies(group.state().standbys(), config.warmups()),
                         members,
                         storedState,
                         note.lags.table(clock.millis(), config.acceptableLag()))

@@ -4,7 +4,6 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.group.membership.Change;
 import io.flotilla.broker.group.streams.topology.Topology;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest.Node;
@@ -47,12 +46,7 @@ final class TopologyUploads {
     }
 
     /** Checks what does not depend on the group. */
-    static void check(StreamsGroupTopologyDescriptionUpdateRequest request, int formatVersion) {
-        if (!FormatGate.STREAMS_EXTENSIONS.isOpenAt(formatVersion)) {
-            throw new CoordinatorException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "Topology descriptions need flotilla.version 4, and the cluster is at " + formatVersion + ".");
-        }
+    static void check(StreamsGroupTopologyDescriptionUpdateRequest request) {
         CoordinatorException.require(!request.groupId().isEmpty(), "The group id must not be empty.");
         CoordinatorException.require(!request.memberId().isEmpty(), "The member id must not be empty.");
     }

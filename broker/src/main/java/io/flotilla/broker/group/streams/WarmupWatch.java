@@ -8,7 +8,6 @@ import io.flotilla.broker.group.streams.topology.Lag;
 import io.flotilla.broker.group.streams.topology.TaskId;
 import io.flotilla.broker.group.streams.topology.Topology;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -23,11 +22,6 @@ record WarmupWatch(GroupNotes notes, ChangelogEnds changelogs, Clock clock) {
 
     /** A task moves anyway once its warm-up has not advanced for so many intervals between reports. */
     private static final int STALLED_INTERVALS = 5;
-
-    /** Returns how many tasks of a group may warm up. An older broker would refuse the heartbeats of their members. */
-    static int limit(TaskPlacement config, MetadataImage image) {
-        return image.features().allows(FormatGate.STREAMS_EXTENSIONS) ? config.warmups() : 0;
-    }
 
     /** Takes the offsets of a heartbeat. Call it before the assignment, which reads them. */
     void report(

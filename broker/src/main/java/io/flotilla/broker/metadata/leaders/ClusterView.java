@@ -9,7 +9,6 @@ import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.metadata.leaders.Leaders.Leadership;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.quorum.NodeSet;
-import io.flotilla.wire.format.FormatGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -107,8 +106,7 @@ public final class ClusterView {
         Leadership known = leaders.leadership(id);
         boolean isLed =
                 known != null && !known.isOver() && isAlive(known.leader().brokerId());
-        boolean isReported =
-                known == null ? image().features().allows(FormatGate.IN_SYNC_REPORTS) : known.inSync() != null;
+        boolean isReported = known == null || known.inSync() != null;
         NodeSet stopped = leaders.offline(id);
         List<Integer> inSync = new ArrayList<>(assignment.replicas().size());
         List<Integer> offline = new ArrayList<>(0);

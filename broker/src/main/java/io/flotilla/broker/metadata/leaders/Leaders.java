@@ -35,7 +35,7 @@ public final class Leaders implements LeaderTable {
     /**
      * The newest known term of a partition.
      *
-     * @param inSync as the leader reported it: empty once it has resigned, null if it reports none (format version 1)
+     * @param inSync as the leader reported it: empty once it has resigned, null while a leader of release 0.8.0 loads the metadata
      */
     public record Leadership(Leader leader, NodeSet inSync) {
         /** True if the leader has resigned or restarted. */

@@ -2,7 +2,6 @@ package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.controller.MirrorAction;
-import io.flotilla.broker.controller.MirrorLinkChanges;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -14,7 +13,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -34,12 +32,6 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
     public AlterMirrorHandler(LinkServices services, Links links) {
         this.links = links;
         this.services = services;
-    }
-
-    /** The metadata leader may be an older broker, which does not know the request. */
-    @Override
-    public boolean isLocal(AlterMirrorRequest request) {
-        return !services.image().features().allows(FormatGate.MIRRORING);
     }
 
     @Override
@@ -71,9 +63,6 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
         if (!MirrorLinkProperties.NAME.matcher(request.link()).matches()) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "The name of a link has 1 to 64 letters, digits, - and _");
-        }
-        if (isLocal(request)) {
-            throw new ApiException(ErrorCode.UNSUPPORTED_VERSION, MirrorLinkChanges.NEEDS_UPGRADE);
         }
         // An empty command first: it fails unless this broker leads, and afterwards the image has all earlier changes.
         return services.run(controller -> Outcome.read(action))

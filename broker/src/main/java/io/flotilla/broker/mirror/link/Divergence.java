@@ -163,17 +163,9 @@ record Divergence(List<String> lines, boolean recopiable) {
                         .mapToObj(partition -> responses.stream()
                                 .flatMap(Optional::stream)
                                 .filter(response -> partition < response.lags().size())
-                                .map(response -> extent(response.lags().get(partition)))
+                                .map(response -> response.lags().get(partition).extent())
                                 .max(Comparator.comparingLong(MeasureLagResponse.Extent::endOffset))
                                 .orElse(MeasureLagResponse.Extent.builder().build()))
                         .toList());
-    }
-
-    /** The lag behind offset 0 is the high watermark, which older brokers report too. */
-    private static MeasureLagResponse.Extent extent(MeasureLagResponse.Lag lag) {
-        return MeasureLagResponse.Extent.builder()
-                .startOffset(lag.extent().startOffset())
-                .endOffset(lag.records())
-                .build();
     }
 }

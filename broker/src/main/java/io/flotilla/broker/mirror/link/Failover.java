@@ -10,7 +10,6 @@ import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.sharestate.ShareCoordinators;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -46,7 +45,7 @@ record Failover(
     /** A deleted link may have copied groups. */
     static boolean copiesSafeOffsets(MetadataImage image, String name) {
         MirrorLink link = image.mirrors().link(name);
-        return (link == null || link.groups() != null) && image.features().allows(FormatGate.SAFE_MIRROR_OFFSETS);
+        return link == null || link.groups() != null;
     }
 
     CompletableFuture<AlterMirrorResponse> run() {
@@ -105,7 +104,7 @@ record Failover(
 
     private static AlterMirrorResponse warnOfRepeats(AlterMirrorResponse opened, long missedPartitions) {
         String warning = "The queues in " + missedPartitions + " of the partitions of " + ShareCoordinators.TOPIC
-                + " resume from their safe state, and may repeat finished jobs. Those partitions have no leader, or one of an older release";
+                + " resume from their safe state, and may repeat finished jobs. Those partitions have no leader";
         return AlterMirrorResponse.builder()
                 .sourceClusterId(opened.sourceClusterId())
                 .topics(opened.topics())

@@ -9,7 +9,6 @@ import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.broker.resume.SafeOffsets;
 import io.flotilla.broker.resume.SafeProgress;
 import io.flotilla.broker.sharestate.ShareState;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -49,10 +48,10 @@ final class GroupSync {
 
     private final Map<String, MirrorTopic> mirrors;
 
-    /** The source's commits, each with its distance from the safe offset. Empty before format version 8. */
+    /** The source's commits, each with its distance from the safe offset.  */
     private final Map<Place, SavedOffsets.Offset> rewinds = new HashMap<>();
 
-    /** The safe states of the source's share groups. Empty before format version 8. */
+    /** The safe states of the source's share groups.  */
     private final Map<Place, ShareState> safeStates = new HashMap<>();
 
     /** The groups whose progress the source did not tell; {@code *} stands for any. */
@@ -148,8 +147,7 @@ final class GroupSync {
                         states.put(new Place(id, mirror.topicId(), partition), position.state());
                     }
                 })));
-        if ((committed.isEmpty() && states.isEmpty())
-                || !round.image().features().allows(FormatGate.SAFE_MIRROR_OFFSETS)) {
+        if (committed.isEmpty() && states.isEmpty()) {
             return Futures.done();
         }
         OutputSurvey survey = new OutputSurvey(round, local);
@@ -178,17 +176,12 @@ final class GroupSync {
             }
             round.followed().values().forEach(mirror -> incomplete.putIfAbsent(mirror.topicId(), why.getMessage()));
         });
-        boolean compares = round.image().features().allows(FormatGate.SPLIT_MIRROR_GROUPS);
         List<CopyGroupOffsetsRequest.Group> groups = new ArrayList<>();
         source.commits.forEach((id, commits) -> groups.add(new CopyGroupOffsetsRequest.Group(
                 id,
                 commits.stream().flatMap(commit -> limited(id, commit).stream()).toList(),
-                compares
-                        ? commits.stream()
-                                .flatMap(commit -> inPromoted(commit).stream())
-                                .toList()
-                        : List.of(),
-                compares && source.isActive(id),
+                commits.stream().flatMap(commit -> inPromoted(commit).stream()).toList(),
+                source.isActive(id),
                 false)));
         groups.removeIf(group -> group.offsets().isEmpty() && group.promoted().isEmpty());
         GroupTopics topics = source.topics(round.source());

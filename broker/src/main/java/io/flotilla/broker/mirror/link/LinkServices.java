@@ -96,6 +96,6 @@ public record LinkServices(
 
     /** Whether this cluster enforces ACLs for an identity provider's groups. */
     boolean groupsCount() {
-        return AuthorizerConfig.groupsProblem(config(), image().features().formatVersion()) == null;
+        return AuthorizerConfig.readsGroups(config());
     }
 }

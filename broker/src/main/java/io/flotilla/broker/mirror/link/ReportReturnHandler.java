@@ -12,7 +12,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ReportReturnRequest;
 import io.flotilla.wire.message.ReportReturnResponse;
@@ -32,12 +31,6 @@ public final class ReportReturnHandler implements Handler<ReportReturnRequest, R
     public ReportReturnHandler(LinkServices services, Links links) {
         this.services = services;
         this.trials = links.trials();
-    }
-
-    /** The metadata leader may be an older broker, which does not know the request. */
-    @Override
-    public boolean isLocal(ReportReturnRequest request) {
-        return !services.image().features().allows(FormatGate.RETURN_STATUS);
     }
 
     @Override
@@ -62,12 +55,6 @@ public final class ReportReturnHandler implements Handler<ReportReturnRequest, R
         ReturnEvent event = ReturnEvent.of(request.event())
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.INVALID_REQUEST, "Unknown event " + request.event() + "; it must be 0 to 3"));
-        if (isLocal(request)) {
-            throw new ApiException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "This needs format version " + FormatGate.RETURN_STATUS.since()
-                            + "; finish the upgrade of all brokers");
-        }
         // An empty command first: it fails unless this broker leads, and afterwards the image has all earlier changes.
         return services.run(controller -> Outcome.read(event))
                 .thenCompose(same -> {

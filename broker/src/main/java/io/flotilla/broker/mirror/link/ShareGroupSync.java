@@ -9,7 +9,6 @@ import io.flotilla.broker.mirror.link.SourceShareGroups.Position;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.sharestate.ShareState;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -46,9 +45,6 @@ final class ShareGroupSync {
     private final BiConsumer<UUID, String> incomplete;
     private final MissingGroups missing;
     private final GroupConfigs configs;
-
-    /** By group: the finished jobs beyond its start offsets, as far as the source tells. */
-    private final Map<String, Long> finished = new HashMap<>();
 
     /** By group: the jobs beyond its start offsets that may be finished, because the source does not tell. */
     private final Map<String, Long> unknown = new HashMap<>();
@@ -88,11 +84,6 @@ final class ShareGroupSync {
         SortedMap<String, List<Copy>> copies = new TreeMap<>();
         source.positions.forEach((id, topics) -> copies.put(id, copies(id, topics)));
         copies.values().removeIf(List::isEmpty);
-        if (!round.image().features().allows(FormatGate.MIRRORED_SHARE_GROUPS)) {
-            String need = "this cluster needs format version " + FormatGate.MIRRORED_SHARE_GROUPS.since();
-            copies.forEach((id, ofGroup) -> omitted(id, topicsOf(ofGroup), need));
-            return Futures.done();
-        }
         List<CopyGroupOffsetsRequest.Group> groups = copies.keySet().stream()
                 .map(id -> CopyGroupOffsetsRequest.Group.builder()
                         .groupId(id)
@@ -132,7 +123,6 @@ final class ShareGroupSync {
                             ? newest
                             : safeStates.getOrDefault(new GroupSync.Place(id, mirror.topicId(), number), newest);
                     copies.add(withStates(copy, safe.before(partition.copiedOffset()), newest));
-                    finished.merge(id, newest.finishedCount(), Long::sum);
                     long following = partition.copiedOffset() - newest.startOffset();
                     unknown.merge(id, position.whole() ? 0 : following, Long::sum);
                 } else {
@@ -149,13 +139,10 @@ final class ShareGroupSync {
         return copies;
     }
 
-    /** A coordinator of release 0.7.0 reads only the start offset, and needs {@code ifAbsent} to keep its safe one. */
     private static Copy withStates(Copy.Builder copy, ShareState safe, ShareState newest) {
-        boolean lags = !safe.equals(newest);
         return copy.startOffset(safe.startOffset())
-                .ifAbsent(lags && safe.startOffset() == 0)
                 .safe(safe.ranges().isEmpty() ? null : safe.encode())
-                .newest(lags ? newest.encode() : null)
+                .newest(safe.equals(newest) ? null : newest.encode())
                 .build();
     }
 
@@ -197,21 +184,18 @@ final class ShareGroupSync {
                             + "; delete the group here to copy its start offsets again");
         }
         if (names.size() < mirrors.size()) {
-            warnOfRepeats(id, unknown.getOrDefault(id, 0L), "the source tells only its start offsets");
-            if (!response.tookStates()) {
-                warnOfRepeats(id, finished.getOrDefault(id, 0L), "its share coordinator here runs an older release");
-            }
+            warnOfRepeats(id, unknown.getOrDefault(id, 0L));
         }
     }
 
-    private void warnOfRepeats(String id, long jobs, String reason) {
+    private void warnOfRepeats(String id, long jobs) {
         if (jobs > 0) {
             round.hazards()
                     .add(
                             Hazards.Kind.REPEATED_JOBS,
                             id,
-                            "share group " + id + " may repeat finished jobs here, up to " + jobs + ", because "
-                                    + reason + "; make sure that its jobs can run twice");
+                            "share group " + id + " may repeat finished jobs here, up to " + jobs
+                                    + ", because the source tells only its start offsets; make sure that its jobs can run twice");
         }
     }
 

@@ -8,7 +8,6 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.mirror.rules.SourceVersions;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.handshake.BrokerVersions;
@@ -30,6 +29,9 @@ import java.util.concurrent.TimeUnit;
 final class Handshake {
     /** The first that reports features. */
     private static final short API_VERSIONS_VERSION = 3;
+
+    /** A source whose format is at least this one answers DescribeMirrors. */
+    private static final int FIRST_FORMAT_WITH_MIRRORS = 4;
 
     private static final int NONCE_BYTES = 24;
     private static final int KERBEROS_THREADS = 4;
@@ -83,7 +85,7 @@ final class Handshake {
 
     /** Returns the newest version that both sides have, up to {@code highest}; throws {@link SourceException} if there is none. */
     short version(ApiKey api, int highest) {
-        if (api == ApiKey.DESCRIBE_MIRRORS && versions.supports(Feature.FORMAT.title(), FormatGate.MIRRORING.since())) {
+        if (api == ApiKey.DESCRIBE_MIRRORS && versions.supports(Feature.FORMAT.title(), FIRST_FORMAT_WITH_MIRRORS)) {
             // ApiVersions lists no private API.
             return api.lowestVersion();
         }

@@ -14,7 +14,6 @@ import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
@@ -81,7 +80,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         var response = DescribeBackupResponse.builder()
                 .hasStore(state != null)
                 .limited(!visible.all())
-                .problem(problem(image, visible))
+                .problem(problem(visible))
                 .alerts(alerts.stream()
                         .map(alert -> new DescribeBackupResponse.Alert(
                                 alert.kind().name(), alert.partition(), alert.message(), alert.supersededMs()))
@@ -119,17 +118,14 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                         store.clientLoop());
     }
 
-    private @Nullable String problem(MetadataImage image, VisibleTopics visible) {
-        int format = image.features().formatVersion();
+    private @Nullable String problem(VisibleTopics visible) {
         String outage = store.problem();
         if (state == null) {
             return "has no object store";
         } else if (outage != null) {
             return "cannot use the object store: " + (visible.all() ? outage : ASK);
         }
-        return !FormatGate.UNTIERED_BACKUPS.isOpenAt(format)
-                ? "saves only tiered topics while the cluster is at format version " + format
-                : null;
+        return null;
     }
 
     private List<Topic> topics(MetadataImage image, VisibleTopics visible) {
@@ -137,8 +133,8 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         return image.topics().stream()
                 .filter(topic -> !TopicNames.isInternal(topic.name()) && visible.contains(topic.name()))
                 .map(topic -> {
-                    boolean isSaved = state != null
-                            && BackupMode.of(topic, image, defaults).isSaved();
+                    boolean isSaved =
+                            state != null && BackupMode.of(topic, defaults).isSaved();
                     boolean isOverlooked = !isSaved && !BackupMode.isDeclined(topic, defaults);
                     return new Topic(topic.name(), topic.id(), topic.partitions(), isSaved, isOverlooked);
                 })

@@ -19,7 +19,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
@@ -66,12 +65,7 @@ public record RescueTopicHandler(
         rights.requireSource(request.name());
         rights.requireTarget(request.newName());
         checkReaders(context.permissions(), request.name(), request.newName());
-        if (!image.features().allows(FormatGate.UNDO_LISTS)) {
-            throw new ApiException(
-                    ErrorCode.INVALID_REQUEST,
-                    "A restore under a new name needs format version " + FormatGate.UNDO_LISTS.since()
-                            + "; finish the upgrade first");
-        } else if (TopicNames.isInternal(request.newName()) || request.newName().equals(TopicNames.SCHEMAS)) {
+        if (TopicNames.isInternal(request.newName()) || request.newName().equals(TopicNames.SCHEMAS)) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "The name '" + request.newName() + "' is reserved; choose another");
         }

@@ -47,7 +47,6 @@ public final class RestoreClusterHandler implements RestoreHandler<RestoreCluste
     @Override
     public CompletableFuture<RestoreClusterResponse> handle(RequestContext context, RestoreClusterRequest request) {
         MetadataImage image = metadata.image();
-        RestoreHandler.requireFormat(image);
         return jobs.answer(
                 context.principal(),
                 request,

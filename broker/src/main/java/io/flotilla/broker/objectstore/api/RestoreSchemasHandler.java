@@ -57,7 +57,6 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
     @Override
     public CompletableFuture<RestoreSchemasResponse> handle(RequestContext context, RestoreSchemasRequest request) {
         MetadataImage image = metadata.image();
-        RestoreHandler.requireFormat(image);
         SchemaMerge merge = registry.get().orElse(null);
         if (merge == null) {
             List<Integer> others = image.brokers().keySet().stream()

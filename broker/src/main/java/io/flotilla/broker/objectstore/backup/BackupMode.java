@@ -3,10 +3,8 @@ package io.flotilla.broker.objectstore.backup;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
-import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.wire.format.FormatGate;
 
 /** How a cluster with an object store saves a topic's records. */
 public enum BackupMode {
@@ -17,19 +15,16 @@ public enum BackupMode {
     /** Leaders keep copies of their logs in the store, which only a restore reads. */
     COPIED;
 
-    public static BackupMode of(TopicInfo topic, MetadataImage image, ConfigLayers layers) {
-        return of(
-                topic.name(),
-                Tiering.of(topic.configs(), layers),
-                image.features().formatVersion());
+    public static BackupMode of(TopicInfo topic, ConfigLayers layers) {
+        return of(topic.name(), Tiering.of(topic.configs(), layers));
     }
 
-    public static BackupMode of(String topic, Tiering settings, int formatVersion) {
+    public static BackupMode of(String topic, Tiering settings) {
         if (settings.enabled()) {
             return TIERED;
         }
         boolean wanted = topic.equals(TopicNames.SCHEMAS) || (settings.backup() && !isExcluded(topic));
-        return wanted && FormatGate.UNTIERED_BACKUPS.isOpenAt(formatVersion) ? COPIED : NONE;
+        return wanted ? COPIED : NONE;
     }
 
     /** Whether a topic never has a copy. The metadata log holds the users' keys, which only backup.users.enable may put into the store. */

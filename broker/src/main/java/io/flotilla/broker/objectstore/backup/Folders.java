@@ -53,13 +53,6 @@ public final class Folders {
         put(folder + revision, encode(writer));
     }
 
-    /** Stores a state of another history where no save deletes it. Returns its key. */
-    public String saveSuperseded(String folder, long nowMs, Consumer<ByteBuf> writer) throws ObjectStoreException {
-        String key = folder + Superseded.name(nowMs, Revision.ONLY);
-        put(key, encode(VERSION, writer));
-        return key;
-    }
-
     /** An immutable bucket refuses to overwrite an object, as in a retry. That does no harm if it has these bytes. */
     void put(String key, byte[] bytes) throws ObjectStoreException {
         try {

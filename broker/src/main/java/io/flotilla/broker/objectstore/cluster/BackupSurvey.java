@@ -9,7 +9,6 @@ import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.resume.UnsavedRecords;
 import io.flotilla.broker.resume.UnsavedRecords.Range;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
@@ -23,10 +22,6 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
     /** The result covers every record that was committed before the call. Completes on the loop, and never fails. */
     CompletableFuture<UnsavedRecords> run() {
         MetadataImage image = context.image();
-        if (!image.features().allows(FormatGate.STATE_BACKUPS)) {
-            // Older brokers do not know the request.
-            return CompletableFuture.completedFuture(UnsavedRecords.NONE);
-        }
         long askedMs = context.tier().elapsedMs();
         DescribeBackupRequest request =
                 DescribeBackupRequest.builder().onlyConfirmed(true).build();
@@ -36,24 +31,21 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
     }
 
     private UnsavedRecords combine(Collection<DescribeBackupResponse> answers, long askedMs) {
-        // A restore aborts a transaction without its marker, so its batches count as unsaved.
-        boolean awaitsMarkers = context.image().features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
         // A leader and its successor may both answer.
         Map<PartitionId, Range> ranges = new HashMap<>();
         for (DescribeBackupResponse answer : answers) {
+            // A restore aborts a transaction without its marker, so its batches count as unsaved.
             answer.partitions()
                     .forEach(led -> ranges.merge(
                             new PartitionId(led.topicId(), led.partition()),
-                            new Range(
-                                    Math.max(0, awaitsMarkers ? led.stableOffset() : led.savedOffset()),
-                                    led.highWatermark()),
+                            new Range(Math.max(0, led.stableOffset()), led.highWatermark()),
                             Range::span));
         }
         ranges.put(PartitionId.METADATA, unsavedMetadata(answers, askedMs));
         MetadataImage image = context.image();
         ConfigLayers layers = context.layers().apply(image);
         for (TopicInfo topic : image.topics()) {
-            boolean counts = BackupMode.of(topic, image, layers).isSaved()
+            boolean counts = BackupMode.of(topic, layers).isSaved()
                     && !Tiering.of(topic.configs(), layers).lagsByChoice();
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 PartitionId id = new PartitionId(topic.id(), partition);

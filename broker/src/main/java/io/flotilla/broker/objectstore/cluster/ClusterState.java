@@ -90,7 +90,7 @@ record ClusterState(
                 topic.partitions(),
                 (short) topic.targets().get(0).size(),
                 configs,
-                BackupMode.of(topic, image, layers).isSaved(),
+                BackupMode.of(topic, layers).isSaved(),
                 Tiering.of(topic.configs(), layers).lagsByChoice());
     }
 

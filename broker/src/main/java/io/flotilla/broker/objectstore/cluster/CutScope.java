@@ -34,8 +34,7 @@ record CutScope(MetadataImage image, List<TopicInfo> covered) {
         ConfigLayers layers = context.layers().apply(image);
         return image.topics().stream().filter(topic -> {
             MirrorTopic mirror = image.mirrors().topic(topic.id());
-            return BackupMode.of(topic, image, layers).isSaved()
-                    && (mirror == null || mirror.stage() == MirrorStage.PROMOTED);
+            return BackupMode.of(topic, layers).isSaved() && (mirror == null || mirror.stage() == MirrorStage.PROMOTED);
         });
     }
 

@@ -10,7 +10,6 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareStateMachine;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedOffsets.Offset;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,10 +25,10 @@ import java.util.stream.Stream;
 public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
     /** The internal topics whose coordinators save offsets. */
     static List<TopicInfo> topics(MetadataImage image) {
-        Stream<String> names = image.features().allows(FormatGate.STATE_BACKUPS)
-                ? Stream.of(GroupCoordinators.TOPIC, ShareCoordinators.TOPIC)
-                : Stream.of(GroupCoordinators.TOPIC);
-        return names.map(image::topic).filter(Objects::nonNull).toList();
+        return Stream.of(GroupCoordinators.TOPIC, ShareCoordinators.TOPIC)
+                .map(image::topic)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Whether one of the {@link #topics} has the start offsets of share groups. */

@@ -66,8 +66,7 @@ final class MetadataBackups {
             return completedFuture(null);
         }
         changedMs = Objects.requireNonNullElse(changedMs, context.tier().elapsedMs());
-        if (image.features().allows(FormatGate.STATE_BACKUPS)
-                && image.backupId().equals(ZERO_UUID)) {
+        if (image.backupId().equals(ZERO_UUID)) {
             return claimStoreIf(image, store -> true).thenCompose(claimed -> context.controller()
                     .run(machine -> machine.backups().assignBackupId()));
         }
@@ -208,7 +207,7 @@ final class MetadataBackups {
         }
         CompletableFuture<Void> done = completedFuture(null);
         for (TopicInfo topic : image.topics()) {
-            boolean saved = BackupMode.of(topic, image, layers).isSaved();
+            boolean saved = BackupMode.of(topic, layers).isSaved();
             Optional<SavedTopic> now = saved ? Optional.of(describe(topic, image, layers)) : Optional.empty();
             boolean concerned = saved
                     || topics.containsKey(topic.id())
@@ -226,8 +225,7 @@ final class MetadataBackups {
             String clusterId, UUID id, Revision revision, Optional<SavedTopic> topic) {
         long nowMs = context.nowMs();
         MetadataImage image = context.image();
-        boolean keepsRecords = image.features().allows(FormatGate.UNDO_LISTS)
-                && context.layers().apply(image).value(UploadProperties.DELETE_DELAY_MS) > 0;
+        boolean keepsRecords = context.layers().apply(image).value(UploadProperties.DELETE_DELAY_MS) > 0;
         // Equal to no topic: a call that fails may have taken effect.
         topics.put(id, Optional.of(SavedTopic.builder().build()));
         return context.call(store -> {

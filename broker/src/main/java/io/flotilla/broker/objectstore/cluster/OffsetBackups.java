@@ -166,7 +166,7 @@ final class OffsetBackups {
         if (image.offset() != imageOffset) {
             ConfigLayers layers = context.layers().apply(image);
             Map<String, UUID> now = image.topics().stream()
-                    .filter(topic -> BackupMode.of(topic, image, layers).isSaved())
+                    .filter(topic -> BackupMode.of(topic, layers).isSaved())
                     .collect(Collectors.toMap(TopicInfo::name, TopicInfo::id));
             // The same object makes the comparisons below cheap.
             topics = now.equals(topics) ? topics : now;
@@ -227,7 +227,6 @@ final class OffsetBackups {
         MetadataImage image = context.image();
         String prefix = prefix(coordinator);
         long nowMs = context.nowMs();
-        boolean awaitsMarkers = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
         long position = image.features().allows(FormatGate.TRANSACTION_CUTS)
                 ? coordinator.revision().position()
                 : 0;
@@ -244,7 +243,7 @@ final class OffsetBackups {
                     context.writer(),
                     prefix,
                     coordinator.revision(),
-                    new SavedOffsets(all, nowMs, true, awaitsMarkers, position));
+                    new SavedOffsets(all, nowMs, true, true, position));
             return all;
         });
     }

@@ -131,8 +131,7 @@ public final class BackupStatusComponent implements Component {
         ConfigLayers layers = parts.layers(image);
         return image.topics().stream()
                 .filter(topic -> !TopicNames.isInternal(topic.name()))
-                .filter(topic ->
-                        state == null || !BackupMode.of(topic, image, layers).isSaved())
+                .filter(topic -> state == null || !BackupMode.of(topic, layers).isSaved())
                 .count();
     }
 }

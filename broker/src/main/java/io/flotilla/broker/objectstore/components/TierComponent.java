@@ -88,7 +88,6 @@ public final class TierComponent implements Component {
                 image.clusterId(),
                 () -> parts.replicas().with(Duty.TIERING),
                 parts.replicas()::all,
-                () -> parts.metadata().image().features().formatVersion(),
                 services);
         DeletedTopics deletedTopics = new DeletedTopics(
                 parts.metadataLoop(),

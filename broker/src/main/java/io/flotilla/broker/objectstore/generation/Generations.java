@@ -40,18 +40,12 @@ public final class Generations {
                 folder(origin), (body, older) -> SavedGeneration.read(body).after(older));
     }
 
-    /** The prefix under which {@link #saveSuperseded} writes. */
-    public static String supersededFolder(Origin origin) {
+    /** Where brokers before format version 8 kept a generation with records that the log had lost. */
+    private static String supersededFolder(Origin origin) {
         return folder(origin, "superseded");
     }
 
-    /** Before format version 8, keeps a generation with records that the log has lost. It replaces none that an earlier recovery left. */
-    public void saveSuperseded(SavedGeneration saved) throws ObjectStoreException {
-        folders.save(
-                supersededFolder(origin) + new Revision(saved.lastUploadTerm(), 0) + "/", Revision.ONLY, saved::write);
-    }
-
-    /** The last generation that {@link #saveSuperseded} kept. */
+    /** The last generation under {@link #supersededFolder}. */
     public Optional<SavedGeneration> superseded() throws IOException {
         return folders.newest(supersededFolder(origin), SavedGeneration::read);
     }

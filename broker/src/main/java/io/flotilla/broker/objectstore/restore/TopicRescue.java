@@ -18,7 +18,6 @@ import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -136,8 +135,7 @@ public record TopicRescue(
         RestorePoint base = old.isPresent() ? old.get() : rescue.find(source, this::isWanted);
         if (!request.dryRun()) {
             Origin target = new Origin(image.clusterId(), newId, partition);
-            boolean aborts = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
-            rescue.saveBase(target, aborts ? new UnfinishedTransactions(objects, base).abort(target) : base);
+            rescue.saveBase(target, new UnfinishedTransactions(objects, base).abort(target));
             new Loans(objects, image, nowMs).borrow(target, base.objects().stream());
         }
         return base;

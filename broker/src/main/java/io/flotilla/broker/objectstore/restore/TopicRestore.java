@@ -21,7 +21,6 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -164,23 +163,13 @@ public final class TopicRestore {
                         .equals(String.join(",", TopicProperties.CLEANUP_POLICY.value(configs, layers)))) {
             configs.put(TopicProperties.CLEANUP_POLICY.name(), saved.cleanupPolicy());
         }
-        if (!BackupMode.of(
-                        saved.name(),
-                        Tiering.of(configs, layers),
-                        image.features().formatVersion())
-                .isSaved()) {
+        if (!BackupMode.of(saved.name(), Tiering.of(configs, layers)).isSaved()) {
             configs.put(TopicProperties.BACKUP.name(), "true");
         }
-        if (image.features().allows(FormatGate.SETTINGS_OF_FORMAT_6)) {
-            // A tool that reconciles topics would reset the added settings.
-            ImplicitSettings.add(
-                    configs,
-                    configs.keySet().stream()
-                            .filter(name -> !own.contains(name))
-                            .toList());
-        } else {
-            configs.remove(ImplicitSettings.NAME);
-        }
+        // A tool that reconciles topics would reset the added settings.
+        ImplicitSettings.add(
+                configs,
+                configs.keySet().stream().filter(name -> !own.contains(name)).toList());
         return CreateTopicsRequest.Topic.builder()
                 .name(saved.name())
                 .numPartitions(saved.partitions())
@@ -247,25 +236,18 @@ public final class TopicRestore {
         PartitionCut.Result found =
                 new PartitionCut(objects, source, new RestorePoints(objects).find(source, supersededMs())).apply(cut);
         RestorePoint base = found.base();
-        if (base.isCopy() && !image.features().allows(FormatGate.UNTIERED_BACKUPS)) {
-            throw new ApiException(
-                    ErrorCode.INVALID_REQUEST,
-                    "Restoring an untiered topic needs format version " + FormatGate.UNTIERED_BACKUPS.since()
-                            + ", and the cluster is at " + image.features().formatVersion());
-        }
-        boolean aborts = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
         UnfinishedTransactions unfinished = new UnfinishedTransactions(objects, base);
         if (!request.dryRun()) {
             Origin target = new Origin(image.clusterId(), newId, partition);
-            new PartitionRescue(objects).saveBase(target, aborts ? unfinished.abort(target) : base);
-            if (image.isKept(request.topicId()) && image.features().allows(FormatGate.UNDO_LISTS)) {
+            new PartitionRescue(objects).saveBase(target, unfinished.abort(target));
+            if (image.isKept(request.topicId())) {
                 // Until the heir exists, the waiting time protects the objects, so the loan needs no time of its own.
                 new Loans(objects, image, 0).inherit(source, target, base);
             }
         }
         // The last object may also have records beyond the cut.
         long newestMs = found.loss().offsets() > 0 ? Math.min(base.maxTimestamp(), cut.takenMs()) : base.maxTimestamp();
-        return new Part(summary(base, newestMs, aborts && mayPassAborts && unfinished.exist()), found.loss());
+        return new Part(summary(base, newestMs, mayPassAborts && unfinished.exist()), found.loss());
     }
 
     /** The partitions as an earlier request restored them. */

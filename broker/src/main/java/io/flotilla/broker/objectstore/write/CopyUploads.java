@@ -192,7 +192,7 @@ final class CopyUploads implements Job {
                         nonces.nextLong(),
                         services.copyRate().limit(services.settings().objectBytes()),
                         nowMs(),
-                        Rewrites.areAllowed(leader, services));
+                        !leader.replica().isCleanupPaused());
         return copy.call(upload::run)
                 .exceptionally(failure -> explain(draft, failure))
                 .thenAccept(longer -> longer.ifPresentOrElse(this::uploaded, () -> pause(1)));

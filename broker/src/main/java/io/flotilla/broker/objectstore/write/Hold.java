@@ -22,7 +22,7 @@ public record Hold(Reason reason, long untilMs) {
         DELETION_REFUSED("the store refuses to delete objects"),
         STORAGE_CLASS("it also holds live records, and brokers rewrite only objects of the standard storage class"),
         UNREADABLE("it also holds live records, and is unreadable"),
-        REWRITES_OFF("it also holds live records, and a rewrite needs uploads, running cleanup and format version 8");
+        REWRITES_OFF("it also holds live records, and a rewrite needs uploads and running cleanup");
 
         private final String description;
 

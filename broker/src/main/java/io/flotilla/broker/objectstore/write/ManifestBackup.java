@@ -7,7 +7,6 @@ import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
-import io.flotilla.wire.format.FormatGate;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -62,9 +61,7 @@ final class ManifestBackup implements Job {
     @Override
     public CompletableFuture<?> run() {
         Manifest manifest = leader.log().manifest();
-        long stableOffset = services.allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS)
-                ? stable.at(manifest.endOffset())
-                : SavedPartition.UNKNOWN;
+        long stableOffset = stable.at(manifest.endOffset());
         SavedPartition partition = new SavedPartition(leader.log().logStartOffset(), manifest, stableOffset);
         Revision revision = services.revision(leader.term(), leader.log().committedIndex());
         return undo.keepExpired()

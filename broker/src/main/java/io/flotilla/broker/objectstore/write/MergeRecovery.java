@@ -11,7 +11,6 @@ import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.log.remote.format.ErasedCopy;
 import io.flotilla.log.remote.format.ObjectMerger;
 import io.flotilla.log.remote.format.ObjectReader;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.BatchCursor;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -82,9 +81,6 @@ final class MergeRecovery implements Job {
 
     private CompletableFuture<?> search() {
         searched = repair.unsearched();
-        if (!services.allows(FormatGate.MERGED_OBJECTS)) {
-            return CompletableFuture.completedFuture(null);
-        }
         List<RemoteObject> gone = repair.goneBetween(0, Long.MAX_VALUE);
         return services.store()
                 .run(leader.replica().loop(), store -> findCovers(store, gone))

@@ -12,7 +12,6 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectIndex;
 import io.flotilla.log.remote.format.ObjectMerger;
 import io.flotilla.log.remote.format.ObjectReader;
-import io.flotilla.wire.format.FormatGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -104,7 +103,6 @@ final class Merges implements Job {
                 && services.elapsedMs() >= pausedUntilMs
                 && slots.running() < MAX_RUNNING
                 && subject.mayMerge()
-                && services.allows(FormatGate.MERGED_OBJECTS)
                 && !nextRun().isEmpty();
     }
 

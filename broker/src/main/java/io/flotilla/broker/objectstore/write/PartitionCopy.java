@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +32,6 @@ final class PartitionCopy {
     private final Leadership leader;
     private final UndoWindow undo;
     private final TierServices services;
-    private final IntSupplier formatVersion;
     private final ListWriter writer;
     private final ReplacedObjects replacedObjects;
 
@@ -57,11 +55,10 @@ final class PartitionCopy {
     /** The saved generation may belong to another history, and the {@link Takeover} could not tell. */
     boolean isUnverified;
 
-    PartitionCopy(Leadership leader, UndoWindow undo, TierServices services, IntSupplier formatVersion) {
+    PartitionCopy(Leadership leader, UndoWindow undo, TierServices services) {
         this.leader = leader;
         this.undo = undo;
         this.services = services;
-        this.formatVersion = formatVersion;
         this.writer = new ListWriter(services.folders(), Generations.folder(leader.origin()));
         this.replacedObjects = new ReplacedObjects(services);
     }
@@ -83,7 +80,7 @@ final class PartitionCopy {
 
     BackupMode mode() {
         ReplicaView replica = leader.replica();
-        return BackupMode.of(replica.topic(), replica.config().tiering(), formatVersion.getAsInt());
+        return BackupMode.of(replica.topic(), replica.config().tiering());
     }
 
     boolean isLoaded() {

@@ -2,7 +2,6 @@ package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.wire.format.FormatGate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,8 +51,7 @@ final class ReplacedObjects {
      */
     boolean spares(ObjectName name, List<RemoteObject> live) {
         long nowMs = services.elapsedMs();
-        return services.allows(FormatGate.MERGED_OBJECTS)
-                && isCovered(name, live)
+        return isCovered(name, live)
                 && merges.stream()
                         .anyMatch(merge ->
                                 nowMs < merge.untilMs() && merge.merged().covers(name));

@@ -13,7 +13,6 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.log.remote.format.ErasedCopy;
 import io.flotilla.log.remote.format.ObjectReader;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,12 +84,8 @@ final class Rewrites implements Job {
                 && services.elapsedMs() >= dueMs
                 && !awaitsSave()
                 && slots.running() < Merges.MAX_RUNNING
-                && areAllowed(leader, services)
+                && !leader.replica().isCleanupPaused()
                 && subject.mayMerge();
-    }
-
-    static boolean areAllowed(Leadership leader, TierServices services) {
-        return services.allows(FormatGate.MERGED_OBJECTS) && !leader.replica().isCleanupPaused();
     }
 
     /** Whether the undo list has yet to take the records below the log start. */
@@ -100,7 +95,7 @@ final class Rewrites implements Job {
 
     /** Why the object that straddles the log start will not be rewritten, as far as the leader knows. */
     Optional<Reason> obstacle() {
-        return areAllowed(leader, services) && subject.acceptsUploads()
+        return !leader.replica().isCleanupPaused() && subject.acceptsUploads()
                 ? Optional.ofNullable(obstacle)
                 : Optional.of(Reason.REWRITES_OFF);
     }

@@ -118,16 +118,14 @@ record StoredHistory(
         return objects.isEmpty() ? Optional.empty() : Optional.of(objects.get(objects.size() - 1));
     }
 
-    /** The terms of the newest tiered objects of other histories. Call it on the replica's loop, before the leader's first upload. */
-    List<Integer> foreignTerms(Leadership leader) {
+    /** Whether the store has tiered objects of other histories. Call it on the replica's loop, before the leader's first upload. */
+    boolean hasForeignObjects(Leadership leader) {
         Manifest own = leader.log().manifest();
-        Stream<Integer> saved = lastSaved().filter(theirs -> isForeign(theirs, own)).map(RemoteObject::term).stream();
-        Stream<Integer> unsaved = newestObjects.keySet().stream()
-                .filter(name -> !own.names(name))
-                .filter(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()))
-                .map(ObjectName::term);
-        return Stream.concat(Stream.concat(saved, unsaved), foreignMerges(own).map(RemoteObject::term))
-                .toList();
+        return lastSaved().filter(theirs -> isForeign(theirs, own)).isPresent()
+                || newestObjects.keySet().stream()
+                        .filter(name -> !own.names(name))
+                        .anyMatch(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()))
+                || foreignMerges(own).findAny().isPresent();
     }
 
     /** A later manifest of the same records has merged objects, which may be the only ones left that hold them. */
@@ -189,7 +187,7 @@ record StoredHistory(
 
     /** All of it, with the uploads that followed the manifest's last save. */
     SupersededHistory whole(ObjectStore store) throws ObjectStoreException {
-        SavedPartition longer = wholeTiered(store);
+        SavedPartition longer = new SavedPartition(tiered.logStartOffset(), extendManifest(store));
         RestorePoint point = copy.exists() && copy.generation().endOffset() >= longer.endOffset()
                 ? new RestorePoint(SavedPartition.EMPTY, copy, List.of())
                 : new RestorePoint(longer, SavedGeneration.NONE, List.of());
@@ -199,11 +197,6 @@ record StoredHistory(
         others.addAll(unsavedMerges(store));
         point.objects().forEach(object -> others.remove(point.key(object)));
         return new SupersededHistory(point, List.copyOf(others));
-    }
-
-    /** Its tiered part. */
-    SavedPartition wholeTiered(ObjectStore store) throws ObjectStoreException {
-        return new SavedPartition(tiered.logStartOffset(), extendManifest(store));
     }
 
     /** The keys of the objects that may have replaced some of the saved manifest's since its last save. */

@@ -15,11 +15,8 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.raft.core.RecoveryTerms;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -126,8 +123,7 @@ final class Takeover implements Job {
     private CompletableFuture<?> takeOver(Found found, boolean hasForeignCopy) {
         leader.requireCurrent();
         StoredHistory history = found.history();
-        List<Integer> foreignTerms = history.foreignTerms(leader);
-        boolean hasForeignObjects = !foreignTerms.isEmpty();
+        boolean hasForeignObjects = history.hasForeignObjects(leader);
         lastSaved = hasForeignObjects ? Optional.empty() : history.lastSaved();
         if (!hasForeignObjects && !hasForeignCopy && found.outranking().isEmpty()) {
             return completedFuture(null);
@@ -138,7 +134,7 @@ final class Takeover implements Job {
         return leader.confirm()
                 .thenCompose(confirmed -> copy.call(store -> {
                     if (hasForeignObjects || hasForeignCopy) {
-                        keep(store, history, foreignTerms, hasForeignCopy);
+                        keep(store, history);
                     }
                     new Folders(store).demote(found.outranking(), first);
                     if (hasForeignObjects) {
@@ -154,69 +150,12 @@ final class Takeover implements Job {
                 }));
     }
 
-    private void keep(ObjectStore store, StoredHistory history, List<Integer> foreignTerms, boolean hasForeignCopy)
-            throws IOException {
-        if (!services.allows(FormatGate.SUPERSEDED_HISTORIES)) {
-            if (hasForeignCopy) {
-                keepCopyInOldFormat(store, history.copy());
-            }
-            if (!foreignTerms.isEmpty()) {
-                keepManifestInOldFormat(store, history, foreignTerms);
-            }
-            return;
-        }
+    private void keep(ObjectStore store, StoredHistory history) throws IOException {
         long nowMs = services.environment().clock().millis();
         history.whole(store).save(store, origin, nowMs);
-        logKept(SupersededHistory.folder(origin, nowMs));
-    }
-
-    /** An older broker may lead next. Its sweeps spare only the tiered objects from before a recovery. */
-    private void keepManifestInOldFormat(ObjectStore store, StoredHistory history, List<Integer> foreignTerms)
-            throws IOException {
-        if (!foreignTerms.stream().allMatch(term -> RecoveryTerms.isRecoveryBetween(term, leader.term()))) {
-            throw needsUpgrade();
-        }
-        SavedPartition old = history.wholeTiered(store);
-        // This format cannot name objects beside the manifest, so later leaders find those again.
-        if (history.kept().isEmpty()
-                || !RecoveryTerms.isRecoveryBetween(
-                        Collections.max(foreignTerms), old.manifest().term())) {
-            String key = new Folders(store)
-                    .saveSuperseded(
-                            Backups.manifestFolder(origin),
-                            services.environment().clock().millis(),
-                            old::write);
-            logKept(key);
-        }
-    }
-
-    private void logKept(String key) {
         LOG.warn(
                 "{}: the object store is ahead of the log, as after a restore. Keeping its history as {}, and starting a new backup",
                 leader.replica().name(),
-                key);
-    }
-
-    private static IllegalStateException needsUpgrade() {
-        return new IllegalStateException(
-                "the backup is newer than the log, as after a restore, so it stays as it is. Finish the"
-                        + " upgrade: from format version " + FormatGate.SUPERSEDED_HISTORIES.since()
-                        + " on, brokers keep it and start a new backup");
-    }
-
-    /** An older broker may lead next. Its sweeps spare only a superseded copy, and all objects up to that copy's term. */
-    private void keepCopyInOldFormat(ObjectStore store, SavedGeneration old) throws IOException {
-        boolean canKeep = services.allows(FormatGate.SUPERSEDED_GENERATIONS);
-        if (canKeep) {
-            new Generations(store, origin).saveSuperseded(old);
-        }
-        if (!canKeep || old.lastUploadTerm() >= leader.term()) {
-            throw needsUpgrade();
-        }
-        LOG.warn(
-                "{}: starting a new backup, because the old one has records that the log has lost."
-                        + " `flotilla topic restore --before-recovery` reads the old one until you delete {} in the object store",
-                leader.replica().name(),
-                Generations.supersededFolder(origin));
+                SupersededHistory.folder(origin, nowMs));
     }
 }

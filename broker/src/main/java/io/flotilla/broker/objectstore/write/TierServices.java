@@ -44,12 +44,12 @@ public record TierServices(
 
     /** The revision of a save by this broker. Any thread. */
     public Revision revision(int term, long position) {
-        return new Revision(term, position, allows(FormatGate.SUPERSEDED_HISTORIES) ? startedMs : 0);
+        return new Revision(term, position, startedMs);
     }
 
     /** How many objects a saved list names before it moves them to a part; see {@link ListWriter}. Any thread. */
     int maxInlineObjects() {
-        return allows(FormatGate.MERGED_OBJECTS) ? Math.min(128, 8 * settings.mergeObjects()) : Integer.MAX_VALUE;
+        return Math.min(128, 8 * settings.mergeObjects());
     }
 
     /** The loans in a store, as of now. Any thread. */

@@ -17,7 +17,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,13 +98,7 @@ final class TieredPartition {
     private long inheritedOffset;
 
     /** @param outageMs for how long this broker has been unable to reach the store */
-    TieredPartition(
-            Leadership leader,
-            TierServices services,
-            IntSupplier formatVersion,
-            Slots copySlots,
-            Slots mergeSlots,
-            long outageMs) {
+    TieredPartition(Leadership leader, TierServices services, Slots copySlots, Slots mergeSlots, long outageMs) {
         this.leader = leader;
         this.services = services;
         this.permit = new CopyPermit(
@@ -113,7 +106,7 @@ final class TieredPartition {
         this.undo = new UndoWindow(leader, services, this::sweepCopies, this::gate);
         this.uploads = new Uploads(leader, cut, services);
         this.manifestBackup = new ManifestBackup(leader, undo, stable, cut, services);
-        this.copy = new PartitionCopy(leader, undo, services, formatVersion);
+        this.copy = new PartitionCopy(leader, undo, services);
         this.gate = new DeletionGate(leader, undo, manifestBackup.replaced(), copy, services);
         this.takeover = new Takeover(leader, copy, services, this::usesStore);
         this.superseded = new SupersededHistories(leader, takeover, gate, copy, services);

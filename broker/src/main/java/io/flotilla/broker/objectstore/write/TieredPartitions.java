@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,7 +35,6 @@ public final class TieredPartitions {
     private final Supplier<Collection<? extends ReplicaView>> replicas;
     private final Supplier<Collection<? extends ReplicaView>> allReplicas;
     private final TierServices services;
-    private final IntSupplier formatVersion;
     /** Copies leave half of the threads to tiering, the cluster's state and commands. */
     private final Slots copySlots;
 
@@ -65,14 +63,12 @@ public final class TieredPartitions {
             String clusterId,
             Supplier<Collection<? extends ReplicaView>> replicas,
             Supplier<Collection<? extends ReplicaView>> allReplicas,
-            IntSupplier formatVersion,
             TierServices services) {
         this.loop = loop;
         this.clusterId = clusterId;
         this.replicas = replicas;
         this.allReplicas = allReplicas;
         this.services = services;
-        this.formatVersion = formatVersion;
         this.copySlots = new Slots(Math.max(1, services.settings().threads() / 2));
         this.polls = PeriodicTask.every(loop, services.settings().pollMs(), this::poll);
         this.dormantPolls = PeriodicTask.every(loop, services.settings().maxBackoffMs(), this::pollDormant);
@@ -227,7 +223,6 @@ public final class TieredPartitions {
         return new TieredPartition(
                 new Leadership(replica, replica.term(), origin),
                 services,
-                formatVersion,
                 copySlots,
                 mergeSlots,
                 now - Math.min(now, outageSinceMs));

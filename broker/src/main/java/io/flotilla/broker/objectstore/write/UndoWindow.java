@@ -20,7 +20,6 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -112,7 +111,7 @@ final class UndoWindow implements Job {
     }
 
     private boolean isWanted(DeletedRange range) {
-        return isSupported() && !range.isEmpty() && delayMs() > 0;
+        return !range.isEmpty() && delayMs() > 0;
     }
 
     /** A restore from the last cut needs what a partition has lost since, whatever the topic's own delay is. */
@@ -144,7 +143,7 @@ final class UndoWindow implements Job {
 
     /** The hold that records get if they leave the backup now; empty if the topic has no delay. */
     Optional<Hold> nextHold() {
-        return isSupported() && delayMs() > 0 ? Optional.of(holdFrom(nowMs())) : Optional.empty();
+        return delayMs() > 0 ? Optional.of(holdFrom(nowMs())) : Optional.empty();
     }
 
     private Hold holdFrom(long deletedMs) {
@@ -175,10 +174,9 @@ final class UndoWindow implements Job {
     @Override
     public boolean isDue() {
         return list == null
-                ? isSupported()
-                : !list.ranges().isEmpty()
+                || (!list.ranges().isEmpty()
                         && (services.elapsedMs() >= nextCheckMs
-                                || isOver(list.ranges().get(0)));
+                                || isOver(list.ranges().get(0))));
     }
 
     private boolean isOver(DeletedRange range) {
@@ -236,10 +234,6 @@ final class UndoWindow implements Job {
             leader.requireCurrent();
             return call.run(store);
         });
-    }
-
-    private boolean isSupported() {
-        return services.allows(FormatGate.UNDO_LISTS);
     }
 
     private Tiering settings() {

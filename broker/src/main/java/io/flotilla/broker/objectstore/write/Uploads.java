@@ -139,7 +139,7 @@ final class Uploads implements Job {
     }
 
     private long eraseBelow() {
-        return Rewrites.areAllowed(leader, services) ? replica.logStartOffset() : 0;
+        return replica.isCleanupPaused() ? 0 : replica.logStartOffset();
     }
 
     /** Builds an object. If that is wanted, stores it without the records below the log's start. */

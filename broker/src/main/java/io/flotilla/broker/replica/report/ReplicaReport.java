@@ -45,18 +45,13 @@ public record ReplicaReport(PartitionId partition, int term, NodeSet inSync, boo
     }
 
     public void write(ByteBuf frame) {
-        writeLeadership(frame);
-        frame.writeBoolean(offline);
-        frame.writeShort(inSync.size());
-        inSync.forEach(frame::writeInt);
-    }
-
-    /** Writes partition and term alone, as format version 1 has it. */
-    public void writeLeadership(ByteBuf frame) {
         frame.writeLong(partition.topicId().getMostSignificantBits());
         frame.writeLong(partition.topicId().getLeastSignificantBits());
         frame.writeInt(partition.partition());
         frame.writeInt(term);
+        frame.writeBoolean(offline);
+        frame.writeShort(inSync.size());
+        inSync.forEach(frame::writeInt);
     }
 
     /**

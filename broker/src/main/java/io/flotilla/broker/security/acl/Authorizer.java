@@ -2,7 +2,6 @@ package io.flotilla.broker.security.acl;
 
 import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.RedriveGroups;
 import java.util.Comparator;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,20 +22,14 @@ public final class Authorizer {
     private final List<Principal> superGroups;
     private final boolean allowsUnprotected;
     private final Supplier<@Nullable Acls> acls;
-    private final BooleanSupplier groupsCount;
 
     /**
      * Creates an authorizer.
      *
      * @param allowsUnprotected whether everyone may use a resource that no ACL covers
      * @param acls the current ACLs, or null until they are loaded; called on any thread
-     * @param groupsCount whether the cluster has reached {@link FormatGate#PRINCIPAL_GROUPS}; called on any thread
      */
-    public Authorizer(
-            Set<Principal> superUsers,
-            boolean allowsUnprotected,
-            Supplier<@Nullable Acls> acls,
-            BooleanSupplier groupsCount) {
+    public Authorizer(Set<Principal> superUsers, boolean allowsUnprotected, Supplier<@Nullable Acls> acls) {
         this.superUsers = Set.copyOf(superUsers);
         this.superGroups = superUsers.stream()
                 .filter(Principal::isGroup)
@@ -45,7 +37,6 @@ public final class Authorizer {
                 .toList();
         this.allowsUnprotected = allowsUnprotected;
         this.acls = acls;
-        this.groupsCount = groupsCount;
     }
 
     /** Whether the principal may do everything, even before the ACLs are loaded. */
@@ -57,7 +48,7 @@ public final class Authorizer {
         if (principal.equals(Principal.BROKER) || superUsers.contains(principal)) {
             return principal;
         }
-        if (!groups.isEmpty() && groupsCount.getAsBoolean()) {
+        if (!groups.isEmpty()) {
             for (Principal group : superGroups) {
                 if (groups.principals().contains(group)) {
                     return group;
@@ -87,9 +78,9 @@ public final class Authorizer {
         if (builtIn.isPresent()) {
             return decide(requester, operation, builtIn.get());
         }
-        AclSearch search = newSearch(requester, operation);
+        AclSearch search = new AclSearch(requester, operation);
         current.search(search, type, name);
-        if (mayBeInAnyGroup(requester)) {
+        if (requester.groups().isUnknown()) {
             current.findGroupDenial(type, name, search::presume);
         }
         return search.decision(allowsUnprotected);
@@ -125,9 +116,10 @@ public final class Authorizer {
             return true;
         }
         Acls current = acls.get();
-        AclSearch search = newSearch(requester, operation);
+        AclSearch search = new AclSearch(requester, operation);
         return current != null
-                && current.allowsAny(type, operation, search.principals(), mayBeInAnyGroup(requester), search::applies);
+                && current.allowsAny(
+                        type, operation, search.principals(), requester.groups().isUnknown(), search::applies);
     }
 
     /**
@@ -166,17 +158,5 @@ public final class Authorizer {
 
     private static boolean isAboutReading(Acl acl) {
         return acl.operation() == Operation.READ || acl.operation() == Operation.ALL;
-    }
-
-    private boolean mayBeInAnyGroup(Requester requester) {
-        return requester.groups().isUnknown() && groupsCount.getAsBoolean();
-    }
-
-    private AclSearch newSearch(Requester requester, Operation operation) {
-        return new AclSearch(
-                requester.groups().isEmpty() || groupsCount.getAsBoolean()
-                        ? requester
-                        : new Requester(requester.principal(), Groups.NONE, requester.address()),
-                operation);
     }
 }

@@ -75,11 +75,6 @@ public final class HostPattern {
         return text.equals(ResourcePattern.WILDCARD);
     }
 
-    /** Whether a broker of format version 3 or lower, which compares hosts as text, would miss clients that this pattern matches. */
-    public boolean needsParsing() {
-        return network != null && !text.equals(network + zone);
-    }
-
     public boolean matches(InetAddress address) {
         return matches(new ClientHost(address.getHostAddress()));
     }

@@ -7,12 +7,7 @@ import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.config.read.ValueType;
-import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
@@ -242,9 +237,6 @@ class DescribeConfigsHandlerTest {
 
     @Test
     void oneRequestDescribesSixtyThousandGroupsBesidesDistinctTopicsAndConfiguredGroups() {
-        ClusterFeaturesRecord levels =
-                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 3)).toRecord();
-        cluster.host.execute(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
         set(GROUP, "configured", "consumer.session.timeout.ms", "50000");
         List<DescribeConfigsRequest.Resource> resources = new ArrayList<>();
         for (int i = 0; i <= 60_000; i++) {

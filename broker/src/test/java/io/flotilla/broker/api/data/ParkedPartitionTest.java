@@ -57,7 +57,7 @@ class ParkedPartitionTest extends FetchFixture {
     }
 
     private void logIn(String group) {
-        Authorizer authorizer = new Authorizer(Set.of(), false, this::countedAcls, () -> true);
+        Authorizer authorizer = new Authorizer(Set.of(), false, this::countedAcls);
         Groups groups = Groups.of(List.of(group));
         Requester requester = new Requester(Principal.ANONYMOUS, groups, "127.0.0.1");
         consumer.authorize(groups, new Permissions(authorizer, requester, (operation, type, name, cause) -> {}));

@@ -34,7 +34,7 @@ class ListBlockedQueuesHandlerTest {
         Acls acls = Arrays.stream(described)
                 .map(pattern -> new Acl(pattern, USER, "*", Operation.DESCRIBE, true))
                 .reduce(Acls.NONE, Acls::plus, (first, second) -> second);
-        Authorizer authorizer = new Authorizer(Set.of(), false, () -> acls, () -> true);
+        Authorizer authorizer = new Authorizer(Set.of(), false, () -> acls);
         Permissions permissions = new Permissions(
                 authorizer, new Requester(USER, Groups.NONE, "127.0.0.1"), (operation, type, name, group) -> {});
         return ListBlockedQueuesHandler.isVisible(permissions, "workers", "jobs");

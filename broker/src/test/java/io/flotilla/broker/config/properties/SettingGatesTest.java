@@ -40,15 +40,18 @@ class SettingGatesTest {
         }
 
         boolean endangersAnUpgrade() {
-            return since() <= RELEASED_FORMAT && released.stream().noneMatch(line -> line.startsWith(key()));
+            return since() <= RELEASED_FORMAT
+                    && released.stream().noneMatch(line -> (line + " ").startsWith(key() + " "));
         }
 
         String line() {
-            return key() + (since() == 0 ? "-" : since()) + (property.guardsData("any value") ? " guards" : "");
+            return key()
+                    + (since() == 0 ? "" : " since " + since())
+                    + (property.guardsData("any value") ? " guards" : "");
         }
 
         private String key() {
-            return scope + " " + property.name() + " ";
+            return scope + " " + property.name();
         }
 
         void setAt(int format) {
@@ -75,18 +78,14 @@ class SettingGatesTest {
     }
 
     @Test
-    void theCheckFindsANewSettingWithoutAGateOrWithAReleasedOne() {
+    void theCheckFindsANewSettingWithoutAGate() {
         Property<?> withoutGate = Property.bool("brand.new").doc("New.");
-        Property<?> withReleasedGate = Property.bool("brand.new")
-                .since(FormatGate.SETTINGS_OF_FORMAT_6)
-                .doc("New.");
 
         assertThat(Stored.ofTopic(withoutGate).endangersAnUpgrade()).isTrue();
-        assertThat(Stored.ofTopic(withReleasedGate).endangersAnUpgrade()).isTrue();
     }
 
     @Test
-    void releasedSettingsKeepTheirGatesAndGuards() {
+    void releasedSettingsKeepTheirGuardsAndWaitForNoFormat() {
         assertThat(settings().map(Stored::line)).containsAll(released);
     }
 

@@ -62,7 +62,7 @@ class TopicPropertiesTest {
                         .contains(name))
                 .filteredOn(name -> !name.startsWith("confluent.")
                         && !name.startsWith("iceberg.")
-                        && !RetentionHold.NAMES.contains(name))
+                        && !RetentionHold.SECTION.names().contains(name))
                 .filteredOn(name -> !name.endsWith(".throttled.replicas")) // Kafka's, though not its clients'
                 .allSatisfy(name -> assertThat(kafkas).contains(name));
     }

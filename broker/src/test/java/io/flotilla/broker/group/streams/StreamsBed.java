@@ -30,7 +30,6 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterConfigRecord;
-import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.Message;
@@ -83,7 +82,6 @@ final class StreamsBed {
     /** Starts with the topics of {@link Topologies#COUNTER}. */
     StreamsBed() {
         this(new MetadataState());
-        setFormatVersion(4);
         createTopic("in", PARTITIONS);
         createTopic("log", PARTITIONS);
     }
@@ -118,11 +116,6 @@ final class StreamsBed {
 
     void deleteTopic(String name) {
         apply(new ClusterTopicRemovalRecord(metadata.topicsByName.get(name).id()));
-    }
-
-    void setFormatVersion(int level) {
-        apply(new ClusterFeaturesRecord(
-                metadata.offset + 1, List.of(new ClusterFeaturesRecord.Level("flotilla.version", (short) level))));
     }
 
     void configure(String key, Object value) {

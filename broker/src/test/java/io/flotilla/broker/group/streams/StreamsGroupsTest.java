@@ -136,14 +136,6 @@ class StreamsGroupsTest {
     }
 
     @Test
-    void staticMembersWaitForFormat4() {
-        bed.setFormatVersion(3);
-        a.instanceId = "pod-1";
-
-        assertRefused(a::heartbeat, ErrorCode.INVALID_REQUEST);
-    }
-
-    @Test
     void aNewCoordinatorDescribesAStableGroupAsStableBeforeAnyHeartbeat() {
         bed.settle(a, b);
         var before = bed.describe();

@@ -106,16 +106,6 @@ class TopologyUploadsTest {
         assertThat(bed.describe().topologyDescription()).isNull();
     }
 
-    @Test
-    void descriptionsWaitForFormat4() {
-        bed.setFormatVersion(3);
-        assertThat(isAsked(a)).isFalse();
-        assertRefused(() -> a.upload(writingTo("out")), ErrorCode.UNSUPPORTED_VERSION);
-
-        bed.setFormatVersion(4);
-        assertThat(isAsked(a)).isTrue();
-    }
-
     private static boolean isAsked(Member member) {
         return member.heartbeat().topologyDescriptionRequired();
     }

@@ -143,12 +143,4 @@ class WarmupsTest {
 
         assertThat(b.partitions(ACTIVE)).containsExactly(2, 3);
     }
-
-    @Test
-    void warmupsWaitForFormat4() {
-        bed.setFormatVersion(3);
-        bed.settle(a, b);
-
-        assertThat(b.partitions(ACTIVE)).containsExactly(2, 3);
-    }
 }

@@ -50,8 +50,8 @@ class AuthorizerTest {
 
     @Test
     void namesWhoCouldReadACopyButNotTheOriginal() {
-        Authorizer open = new Authorizer(Set.of(), true, () -> acls, () -> true);
-        Authorizer closed = new Authorizer(Set.of(), false, () -> acls, () -> true);
+        Authorizer open = new Authorizer(Set.of(), true, () -> acls);
+        Authorizer closed = new Authorizer(Set.of(), false, () -> acls);
         assertThat(open.furtherReader("orders", "rescued")).isNull();
 
         addReadAcl("orders", ALICE, true);
@@ -84,7 +84,7 @@ class AuthorizerTest {
                 kafka.withPluginMetrics(new PluginMetricsImpl(metrics, Map.of()));
                 kafka.completeInitialLoad();
                 drawAcls(random, kafka);
-                Authorizer ours = new Authorizer(Set.of(ROOT), open, () -> acls, () -> true);
+                Authorizer ours = new Authorizer(Set.of(ROOT), open, () -> acls);
                 for (int i = 0; i < questions; i++) {
                     allowed += compareDecision(random, kafka, ours, seed) ? 1 : 0;
                 }
@@ -251,7 +251,7 @@ class AuthorizerTest {
 
     /** Whether Alice may write to the topic, and to any. */
     private static List<Boolean> writes(Acls acls, Groups groups, String topic) {
-        Authorizer authorizer = new Authorizer(Set.of(), false, () -> acls, () -> true);
+        Authorizer authorizer = new Authorizer(Set.of(), false, () -> acls);
         Requester alice = new Requester(ALICE, groups, "127.0.0.1");
         return List.of(
                 authorizer
@@ -304,7 +304,7 @@ class AuthorizerTest {
 
     @Test
     void beforeLoadingOnlyBrokersAndSuperUsersAreAllowed() {
-        Authorizer loading = new Authorizer(Set.of(ROOT), true, () -> null, () -> true);
+        Authorizer loading = new Authorizer(Set.of(ROOT), true, () -> null);
         assertThat(List.of(ALICE, ROOT, Principal.BROKER, Principal.user(Principal.BROKER.toString())))
                 .filteredOn(principal -> loading.decide(
                                 new Requester(principal, Groups.NONE, "127.0.0.1"),
@@ -321,7 +321,7 @@ class AuthorizerTest {
     }
 
     private boolean allows(boolean open, Operation operation, String topic) {
-        return new Authorizer(Set.of(), open, () -> acls, () -> true)
+        return new Authorizer(Set.of(), open, () -> acls)
                 .decide(new Requester(ALICE, Groups.NONE, "127.0.0.1"), operation, ResourceType.TOPIC, topic)
                 .allowed();
     }

@@ -9,31 +9,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostPatternTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
-            10.0.0.0/8,            10.0.0.0,                   11.0.0.0,                true
-            10.9.9.9/8,            10.255.255.255,             9.255.255.255,           true
-            10.0.0.7/32,           10.0.0.7,                   10.0.0.6,                true
-            0.0.0.0/0,             203.0.113.9,                0:0:0:0:0:0:0:1,         true
-            ::/0,                  0:0:0:0:0:0:0:1,            127.0.0.1,               true
-            2001:DB8::/32,         2001:db8:ffff:0:0:0:0:1,    2001:db9:0:0:0:0:0:1,    true
-            2001:db8::8000:0:0:0/65, 2001:db8:0:0:ffff:0:0:1,  2001:db8:0:0:7fff:0:0:1, true
-            ::1,                   0:0:0:0:0:0:0:1,            0.0.0.1,                 true
-            [::1],                 0:0:0:0:0:0:0:1,            0:0:0:0:0:0:0:2,         true
-            ::ffff:10.0.0.7,       10.0.0.7,                   10.0.0.8,                true
-            ::ffff:a00:7,          10.0.0.7,                   0:0:0:0:0:0:a00:7,       true
-            64:ff9b::10.0.0.7,     64:ff9b:0:0:0:0:a00:7,      10.0.0.7,                true
-            010.000.000.007,       10.0.0.7,                   8.0.0.7,                 true
-            fe80::/10,             fe80:0:0:0:0:0:0:1%2,       fec0:0:0:0:0:0:0:1%2,    true
-            fe80:0:0:0:0:0:0:1%2,  fe80:0:0:0:0:0:0:1%2,       fe80:0:0:0:0:0:0:1%12,   false
-            2001:db8:0:0:0:0:0:ab, 2001:db8:0:0:0:0:0:ab,      2001:db8:0:0:0:0:0:a,    false
-            200.0.0.7,             200.0.0.7,                  200.0.0.70,              false
+            10.0.0.0/8,            10.0.0.0,                   11.0.0.0
+            10.9.9.9/8,            10.255.255.255,             9.255.255.255
+            10.0.0.7/32,           10.0.0.7,                   10.0.0.6
+            0.0.0.0/0,             203.0.113.9,                0:0:0:0:0:0:0:1
+            ::/0,                  0:0:0:0:0:0:0:1,            127.0.0.1
+            2001:DB8::/32,         2001:db8:ffff:0:0:0:0:1,    2001:db9:0:0:0:0:0:1
+            2001:db8::8000:0:0:0/65, 2001:db8:0:0:ffff:0:0:1,  2001:db8:0:0:7fff:0:0:1
+            ::1,                   0:0:0:0:0:0:0:1,            0.0.0.1
+            [::1],                 0:0:0:0:0:0:0:1,            0:0:0:0:0:0:0:2
+            ::ffff:10.0.0.7,       10.0.0.7,                   10.0.0.8
+            ::ffff:a00:7,          10.0.0.7,                   0:0:0:0:0:0:a00:7
+            64:ff9b::10.0.0.7,     64:ff9b:0:0:0:0:a00:7,      10.0.0.7
+            010.000.000.007,       10.0.0.7,                   8.0.0.7
+            fe80::/10,             fe80:0:0:0:0:0:0:1%2,       fec0:0:0:0:0:0:0:1%2
+            fe80:0:0:0:0:0:0:1%2,  fe80:0:0:0:0:0:0:1%2,       fe80:0:0:0:0:0:0:1%12
+            2001:db8:0:0:0:0:0:ab, 2001:db8:0:0:0:0:0:ab,      2001:db8:0:0:0:0:0:a
+            200.0.0.7,             200.0.0.7,                  200.0.0.70
             """)
-    void matchesByBits(String host, String inside, String outside, boolean needsParsing) {
+    void matchesByBits(String host, String inside, String outside) {
         HostPattern pattern = HostPattern.of(host);
 
         assertThat(pattern.problem()).isNull();
         assertThat(pattern.matches(new ClientHost(inside))).isTrue();
         assertThat(pattern.matches(new ClientHost(outside))).isFalse();
-        assertThat(pattern.needsParsing()).isEqualTo(needsParsing);
     }
 
     @ParameterizedTest

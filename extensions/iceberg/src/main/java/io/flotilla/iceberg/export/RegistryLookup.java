@@ -12,7 +12,6 @@ import io.flotilla.schemas.model.SchemaFinder;
 import io.flotilla.schemas.model.SchemaFinder.Found;
 import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.schemas.model.SchemaType;
-import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,9 +39,7 @@ public record RegistryLookup(BrokerCore core, String topic, LongSupplier readNan
     /** Returns how to decode a topic with this value of {@code iceberg.default.schema}. */
     Decoding decoding(String setting) {
         return new Decoding(
-                this,
-                setting.isEmpty() ? null : () -> defaultSchema(setting.equals("latest") ? null : setting),
-                core.image().features().allows(FormatGate.ICEBERG_TYPED_COLUMNS));
+                this, setting.isEmpty() ? null : () -> defaultSchema(setting.equals("latest") ? null : setting));
     }
 
     /** A wrong setting delays the table, because error rows would stay after its correction. */

@@ -8,9 +8,8 @@ import org.jspecify.annotations.Nullable;
  * How a writer turns values into columns.
  *
  * @param defaultSchema finds the schema of values without an id; null to give them error rows. May block, or throw to delay the export
- * @param typedColumns whether all brokers can fill columns of logical types, and the column for the record's type
  */
-public record Decoding(SchemaLookup schemas, @Nullable Supplier<DefaultSchema> defaultSchema, boolean typedColumns) {
+public record Decoding(SchemaLookup schemas, @Nullable Supplier<DefaultSchema> defaultSchema) {
     /**
      * The schema of values without an id.
      *

@@ -72,7 +72,7 @@ final class RowMapper {
 
     /** Ignores fields without a column, since the user may have dropped it. */
     static RowMapper forChecking(Table table, SchemaLookup schemas) {
-        return new RowMapper(table, new Decoding(schemas, null, true), false);
+        return new RowMapper(table, new Decoding(schemas, null), false);
     }
 
     /** The layout of the last row. */
@@ -169,8 +169,7 @@ final class RowMapper {
 
     /** Returns the error for fields that still have no column. */
     private String evolve(DataType.Struct type, boolean named) {
-        String refusal = SchemaEvolution.follow(
-                table, type, named, requireNonNull(decoding).typedColumns());
+        String refusal = SchemaEvolution.follow(table, type, named);
         if (!table.schema().sameSchema(layout.tableSchema())) {
             layout = TableLayout.check(table);
             bindings.clear();

@@ -32,20 +32,18 @@ final class SchemaEvolution {
 
     private final Schema schema;
     private final boolean lowerCase;
-    private final boolean typedColumns;
     private final List<Consumer<UpdateSchema>> changes = new ArrayList<>();
     /** Also serves as a provisional id, which Iceberg replaces. */
     private int newColumns;
 
-    private SchemaEvolution(Schema schema, boolean typedColumns, boolean lowerCase) {
+    private SchemaEvolution(Schema schema, boolean lowerCase) {
         this.lowerCase = lowerCase;
         this.schema = schema;
-        this.typedColumns = typedColumns;
     }
 
     /** Whether the table has a column for every field of the type. */
     static boolean hasColumns(Schema schema, DataType.Struct type) {
-        SchemaEvolution plan = new SchemaEvolution(schema, false, false);
+        SchemaEvolution plan = new SchemaEvolution(schema, false);
         plan.extend(null, schema.asStruct(), type);
         return plan.newColumns == 0;
     }
@@ -59,10 +57,9 @@ final class SchemaEvolution {
      * Commits the changes that the type needs, in competition with other brokers. Throws if the catalog is unavailable.
      *
      * @param named whether its rows have a record type
-     * @param typedColumns as in {@link Decoding}
      * @return why the table cannot have the new columns; null if it has them
      */
-    static @Nullable String follow(Table table, DataType.Struct type, boolean named, boolean typedColumns) {
+    static @Nullable String follow(Table table, DataType.Struct type, boolean named) {
         String tooWide = "the table would have more than " + MAX_COLUMNS + " columns";
         if (type.fields().size() > MAX_COLUMNS) {
             return tooWide;
@@ -71,10 +68,8 @@ final class SchemaEvolution {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Schema schema = table.schema();
             SchemaEvolution plan = new SchemaEvolution(
-                    schema,
-                    typedColumns,
-                    Boolean.parseBoolean(table.properties().get(TableLayout.LOWER_CASE_COLUMNS)));
-            if (named && typedColumns && schema.asStruct().caseInsensitiveField(TableLayout.RECORD_TYPE) == null) {
+                    schema, Boolean.parseBoolean(table.properties().get(TableLayout.LOWER_CASE_COLUMNS)));
+            if (named && schema.asStruct().caseInsensitiveField(TableLayout.RECORD_TYPE) == null) {
                 plan.changes.add(update -> update.addColumn(
                         TableLayout.RECORD_TYPE, Types.StringType.get(), "The name of the value's record or message"));
             }
@@ -177,7 +172,7 @@ final class SchemaEvolution {
 
     private Type newType(DataType type) {
         if (type instanceof DataType.Annotated annotated) {
-            return newType(typedColumns ? annotated.logical() : annotated.plain());
+            return newType(annotated.logical());
         }
         if (type instanceof DataType.Struct struct) {
             ColumnNames names = new ColumnNames(List.of(), false);

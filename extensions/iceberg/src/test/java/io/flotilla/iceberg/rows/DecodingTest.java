@@ -34,14 +34,13 @@ class DecodingTest {
     @Test
     void columnsFromBeforeAnUpgradeKeepTheirPlainValues() throws Exception {
         String field = "{'name':'%s','type':{'type':'long','connect.name':'io.debezium.time.NanoTimestamp'}}";
-        table.typedColumns = false;
+        table.load().updateSchema().addColumn("a", Types.LongType.get()).commit();
         table.add(table.avro(field.formatted("a")), "{'a':1001}");
         table.values();
-        table.typedColumns = true;
         table.add(table.avro(field.formatted("a") + "," + field.formatted("b")), "{'a':1001,'b':2000}");
         assertThat(table.values()).containsExactly("1001, null", "1001, 2");
         assertThat(table.columns()).isEqualTo("a: long, b: timestamp");
-        assertThat(table.recordTypes()).containsExactly(null, "R");
+        assertThat(table.recordTypes()).containsExactly("R", "R");
     }
 
     @Test

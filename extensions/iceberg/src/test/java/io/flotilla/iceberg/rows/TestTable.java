@@ -52,7 +52,6 @@ final class TestTable implements SchemaLookup {
     final List<Record> records = new ArrayList<>();
     final Set<SchemaId> foreign = new HashSet<>();
     Supplier<Decoding.DefaultSchema> defaultSchema;
-    boolean typedColumns = true;
     private int committed;
 
     TestTable() {
@@ -117,7 +116,7 @@ final class TestTable implements SchemaLookup {
     }
 
     Decoding decoding(SchemaLookup lookup) {
-        return lookup == null ? null : new Decoding(lookup, defaultSchema, typedColumns);
+        return lookup == null ? null : new Decoding(lookup, defaultSchema);
     }
 
     List<DataFile> commit(SchemaLookup lookup, long memory) {

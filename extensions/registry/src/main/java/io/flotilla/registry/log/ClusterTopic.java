@@ -10,7 +10,6 @@ import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.registry.state.RegistryException.Code;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AppendStateLogRequest;
@@ -49,12 +48,6 @@ public final class ClusterTopic implements Topic {
     }
 
     private Optional<Location> locate(MetadataImage image) {
-        if (!image.features().allows(FormatGate.SCHEMA_REGISTRY)) {
-            throw Code.UNAVAILABLE.because(
-                    "The schema registry needs flotilla.version " + FormatGate.SCHEMA_REGISTRY.since()
-                            + ", and the cluster is at " + image.features().formatVersion()
-                            + ". Start or upgrade every broker, and raise the feature levels.");
-        }
         TopicInfo topic = image.topic(TopicNames.SCHEMAS);
         if (topic == null) {
             return Optional.empty();
@@ -71,9 +64,7 @@ public final class ClusterTopic implements Topic {
                 .orElseThrow(() -> new IllegalStateException("it has no leader"));
         MirrorTopic mirror = image.mirrors().topic(topic.id());
         boolean mirrored = mirror != null && mirror.stage() != MirrorStage.PROMOTED;
-        boolean restored = !mirrored
-                && image.restoreOf(topic.id()) != null
-                && image.features().allows(FormatGate.STATE_BACKUPS);
+        boolean restored = !mirrored && image.restoreOf(topic.id()) != null;
         return Optional.of(new Location(topic.id(), leader, mirrored, restored, takeovers(image, mirror)));
     }
 

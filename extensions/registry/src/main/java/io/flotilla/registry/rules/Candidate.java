@@ -19,7 +19,6 @@ import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaSource;
 import io.flotilla.schemas.model.SchemaType;
-import io.flotilla.schemas.protobuf.ProtobufSchema;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -132,14 +131,9 @@ public final class Candidate {
         return firstEqual(similar, normalize ? Form.NORMALIZED : Form.PRINTED);
     }
 
-    /** Finds another spelling that makes a new version needless. Older brokers find only the spellings that are stored. */
-    @Nullable
-    Version findSubstitute() {
-        return parsed.hasFormat5() ? findEquivalent(false) : null;
-    }
-
     /** Finds an Avro version with its properties in another order, or with references to the types that this schema writes out. */
-    private @Nullable Version findEquivalent(boolean withDeleted) {
+    @Nullable
+    Version findEquivalent(boolean withDeleted) {
         if (source.type() != SchemaType.AVRO) {
             return null;
         }
@@ -250,7 +244,7 @@ public final class Candidate {
 
     /** What an import stores: the text as it is, if it parses. */
     Content toImport() {
-        requireFormat(lenient());
+        lenient();
         return sent;
     }
 
@@ -291,7 +285,6 @@ public final class Candidate {
         if (config.path("validateRules").asBoolean()) {
             ContractChecks.requireValidRules(merged);
         }
-        requireFormat(candidate);
         return candidate;
     }
 
@@ -299,14 +292,6 @@ public final class Candidate {
     private boolean followsFlawedVersion() {
         Version latest = state.latest(subject, false);
         return latest != null && parsed.hasFlaws(state, latest);
-    }
-
-    private void requireFormat(Schema candidate) {
-        if (candidate instanceof ProtobufSchema protobuf && protobuf.needsFormat5() && !parsed.hasFormat5()) {
-            throw Code.INVALID_SCHEMA.because(
-                    "Protobuf editions, and references that are not named like their imports, need flotilla.version 5."
-                            + " Upgrade every broker, and raise the feature levels.");
-        }
     }
 
     /** A schema that is already registered may have mistakes that a new one may not. */

@@ -17,7 +17,6 @@ import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
-import io.flotilla.wire.format.FormatGate;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
@@ -25,7 +24,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.IntSupplier;
 
 /** Parses schemas with their references, and remembers the registered ones. Thread-safe; never call it on an event loop. */
 public final class ParsedSchemas {
@@ -52,7 +50,6 @@ public final class ParsedSchemas {
     private record Parsed(Schema schema, int chars) {}
 
     private final SchemaLimits limits;
-    private final IntSupplier formatVersion;
 
     // Weak keys compare by identity. What a version refers to cannot change while it exists.
     private final Cache<Content, Parsed> schemas = Caffeine.newBuilder()
@@ -72,19 +69,13 @@ public final class ParsedSchemas {
     /** Comparing with a digest needs no parsed schema. */
     private final Map<Form, Cache<Content, String>> digests = new EnumMap<>(Form.class);
 
-    public ParsedSchemas(SchemaLimits limits, IntSupplier formatVersion) {
+    public ParsedSchemas(SchemaLimits limits) {
         this.limits = limits;
-        this.formatVersion = formatVersion;
         for (Form form : Form.values()) {
             digests.put(
                     form,
                     Caffeine.newBuilder().weakKeys().executor(Runnable::run).build());
         }
-    }
-
-    /** Whether every broker parses editions, and compares Avro schemas in the form {@link Form#RESOLVED}. */
-    boolean hasFormat5() {
-        return FormatGate.SCHEMA_EXTENSIONS.isOpenAt(formatVersion.getAsInt());
     }
 
     /**

@@ -52,7 +52,7 @@ public final class Registration {
         boolean imports = state.mode(subject) == Mode.IMPORT;
         // A known schema is neither checked again nor refused for the mode, so its producers always work.
         Version same = candidate.findSame(!imports || id == UNSET);
-        Version known = same != null ? same : candidate.findSubstitute();
+        Version known = same != null ? same : candidate.findEquivalent(false);
         if (known != null
                 && !known.deleted()
                 && (id == UNSET || id == known.id())

@@ -95,7 +95,7 @@ public final class Edit {
                 Json.object().put("id", Math.max(throughId, state.highestId(context))));
     }
 
-    /** The same for every context, including future ones. Brokers honour this from format version 5. */
+    /** The same for every context, including future ones.  */
     public void reserveIds(int throughId) {
         reserveIds(Key.EVERY_CONTEXT, throughId);
     }

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RightsTest {
     private static final Principal USER = Principal.user("billing");
 
-    private final ParsedSchemas parsed = new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE);
+    private final ParsedSchemas parsed = new ParsedSchemas(SchemaLimits.DEFAULT);
     private final List<String> audited = new ArrayList<>();
     private RegistryState state = RegistryState.EMPTY;
     private Acls acls = Acls.NONE;
@@ -174,7 +174,7 @@ class RightsTest {
 
     private Rights rights() {
         Permissions permissions = new Permissions(
-                new Authorizer(Set.of(), allowsUnprotected, () -> acls, () -> true),
+                new Authorizer(Set.of(), allowsUnprotected, () -> acls),
                 new Requester(USER, Groups.NONE, "127.0.0.1"),
                 (operation, type, name, group) -> audited.add(operation + " " + name));
         return new Rights(USER, permissions, parsed);

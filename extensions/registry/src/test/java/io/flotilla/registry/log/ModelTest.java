@@ -60,7 +60,7 @@ class ModelTest {
     private final Set<Subject> doomed = new HashSet<>();
     private final Set<Subject> removed = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
-    private final ParsedSchemas parsed = new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE);
+    private final ParsedSchemas parsed = new ParsedSchemas(SchemaLimits.DEFAULT);
     private Random random;
     private long nowMs;
     private long end;

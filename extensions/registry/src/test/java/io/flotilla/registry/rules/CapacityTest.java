@@ -28,7 +28,7 @@ class CapacityTest {
     private void register(String subject, String doc) {
         Content content = new Content("JSON", "{\"title\":\"" + doc + "\"}", List.of(), null, null);
         Candidate candidate = new Candidate(
-                new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE),
+                new ParsedSchemas(SchemaLimits.DEFAULT),
                 state.build(),
                 Subject.parse(subject),
                 content,

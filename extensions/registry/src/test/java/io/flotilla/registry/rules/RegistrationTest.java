@@ -31,8 +31,7 @@ class RegistrationTest {
     private static final String REORDERED = INLINED.replace("'x':1,'y':2", "'y':2,'x':1");
 
     private final StateBuilder state = new StateBuilder(RegistryState.EMPTY);
-    private int formatVersion = 5;
-    private final ParsedSchemas parsed = new ParsedSchemas(SchemaLimits.DEFAULT, () -> formatVersion);
+    private final ParsedSchemas parsed = new ParsedSchemas(SchemaLimits.DEFAULT);
 
     private static String record(String name, String fields) {
         return "{'type':'record','name':'" + name + "','fields':[" + fields + "]}";
@@ -101,12 +100,10 @@ class RegistrationTest {
 
     @Test
     void spellingsStoredBeforeFormat5KeepTheirIds() {
-        formatVersion = 4;
         register("money", avro(MONEY));
         List<Content> spellings = List.of(REFERRING, avro(INLINED), avro(REORDERED));
-        assertThat(spellings.stream().map(one -> register("s", one).id())).containsExactly(2, 3, 4);
+        spellings.forEach(one -> register("s", one, 2 + spellings.indexOf(one)));
 
-        formatVersion = 5;
         assertThat(spellings.stream().map(one -> candidate("s", one).find(false).id()))
                 .containsExactly(2, 3, 4);
         change(edit -> Deletions.version(edit, Subject.parse("s"), 2, false));
@@ -114,8 +111,7 @@ class RegistrationTest {
     }
 
     @Test
-    void editionsAndMisnamedReferencesWaitForFormat5() {
-        formatVersion = 4;
+    void editionsRegisterAndMisnamedReferencesAreOnlyImported() {
         register("a", content("PROTOBUF", "message A {}"));
         register("b", content("PROTOBUF", "message B {}"));
         Content edition = content("PROTOBUF", "edition = '2023';");
@@ -123,10 +119,7 @@ class RegistrationTest {
                 "PROTOBUF",
                 "import 'x/a.proto'; import 'x/b.proto'; message M { optional A a = 1; optional B b = 2; }",
                 "'references':[{'name':'b.proto','subject':'b','version':1},{'name':'A','subject':'a','version':1}]");
-        assertRefused("e", edition, "flotilla.version 5");
-        assertThatThrownBy(() -> register("s", misnamed, 9)).hasMessageContaining("flotilla.version 5");
 
-        formatVersion = 5;
         register("e", edition);
         assertRefused("s", misnamed, "x/a.proto");
         register("s", misnamed, 9);

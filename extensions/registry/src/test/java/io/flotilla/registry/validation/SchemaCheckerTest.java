@@ -70,8 +70,8 @@ class SchemaCheckerTest {
     };
 
     private final RecentState recent = new RecentState(this::read, clock);
-    private final SchemaChecker checker = new SchemaChecker(
-            recent, new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE), clock, pool::add, 1);
+    private final SchemaChecker checker =
+            new SchemaChecker(recent, new ParsedSchemas(SchemaLimits.DEFAULT), clock, pool::add, 1);
     private SchemaValidation settings = new SchemaValidation(null, TOPIC_NAME, false);
     private Compression compression = Compression.NONE;
 
@@ -247,8 +247,7 @@ class SchemaCheckerTest {
 
     @Test
     void aTableLearnsThatASchemaIsUnknownOnlyFromACurrentRegistry() {
-        StoredSchemas stored = new StoredSchemas(
-                recent, new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE), clock, pool::add);
+        StoredSchemas stored = new StoredSchemas(recent, new ParsedSchemas(SchemaLimits.DEFAULT), clock, pool::add);
         IntFunction<CompletableFuture<Boolean>> isKnown = id -> {
             var found = stored.find("t", new SchemaId.Id(id), clock.nanoTime());
             run();
@@ -275,8 +274,7 @@ class SchemaCheckerTest {
     @CsvSource({"t-value,false", ":.team:t-value,false", "p.B,false", "t-p.B,false", "u-p.B,true", "t-x-value,true"})
     void aSchemaIsForeignUnlessAStrategyGivesTheTopicItsSubject(String subject, boolean foreign) {
         register(subject, 9, "PROTOBUF", "syntax = \"proto3\"; package p; message A {} message B {}");
-        StoredSchemas stored = new StoredSchemas(
-                recent, new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE), clock, pool::add);
+        StoredSchemas stored = new StoredSchemas(recent, new ParsedSchemas(SchemaLimits.DEFAULT), clock, pool::add);
         var found = stored.find("t", new SchemaId.Id(9), clock.nanoTime());
         run();
         assertThat(found.thenApply(schema -> schema.orElseThrow().foreign())).isCompletedWithValue(foreign);

@@ -43,7 +43,6 @@ final class Linker {
     private final Map<String, FileDescriptor> linked = new HashMap<>();
     private final Set<String> started = new HashSet<>();
     private final List<Reference> direct;
-    private boolean needsFormat5;
     private int depth;
 
     Linker(List<Reference> direct, SchemaLimits limits) {
@@ -60,11 +59,6 @@ final class Linker {
                 throw new Mistake("a schema may refer to at most " + limits.maxReferences() + " others");
             }
         }
-    }
-
-    /** See {@link ProtobufSchema#needsFormat5}. */
-    boolean needsFormat5() {
-        return needsFormat5;
     }
 
     static boolean isDescriptor(String text) {
@@ -126,7 +120,6 @@ final class Linker {
     private FileDescriptor build(
             FileDescriptorProto proto, boolean strict, BiFunction<String, String, Mistake> mistake) {
         DescriptorRules.checkNames(proto);
-        needsFormat5 |= proto.hasEdition();
         if (!strict) {
             pairMisnamedReferences(proto);
         }
@@ -162,7 +155,6 @@ final class Linker {
                     for (int i = 0; i < spare.size(); i++) {
                         if (!byName || fileName(spare.get(i).name()).equals(fileName(path))) {
                             references.put(path, spare.remove(i).source());
-                            needsFormat5 = true;
                             break;
                         }
                     }

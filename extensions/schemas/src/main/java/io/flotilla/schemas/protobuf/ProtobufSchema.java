@@ -39,9 +39,8 @@ public final class ProtobufSchema implements Schema {
     private final PayloadTypes types;
     private final JsonEncoder json;
     private final boolean sentEntries;
-    private final boolean needsFormat5;
 
-    private ProtobufSchema(FileDescriptor file, boolean sentEntries, boolean needsFormat5, SchemaLimits limits) {
+    private ProtobufSchema(FileDescriptor file, boolean sentEntries, SchemaLimits limits) {
         this.file = file;
         this.limits = limits;
         this.text = ProtoPrinter.print(file, limits.maxTextChars());
@@ -49,7 +48,6 @@ public final class ProtobufSchema implements Schema {
         this.types = new PayloadTypes(file);
         this.json = new JsonEncoder(types, limits);
         this.sentEntries = sentEntries;
-        this.needsFormat5 = needsFormat5;
     }
 
     /**
@@ -65,10 +63,7 @@ public final class ProtobufSchema implements Schema {
             boolean sentEntries =
                     Linker.isDescriptor(source.text()) || source.text().contains("map_entry");
             return new ProtobufSchema(
-                    printed.equals(source.text()) ? sent : reparse(linker, printed),
-                    sentEntries,
-                    linker.needsFormat5(),
-                    limits);
+                    printed.equals(source.text()) ? sent : reparse(linker, printed), sentEntries, limits);
         } catch (Mistake e) {
             throw new InvalidSchemaException(Mistake.reason(e));
         }
@@ -86,11 +81,6 @@ public final class ProtobufSchema implements Schema {
     /** Returns the base64 {@code FileDescriptorProto}, without its imports' content. */
     public String serialized() {
         return Base64.getEncoder().encodeToString(file.toProto().toByteArray());
-    }
-
-    /** Whether it or an import has an edition or a misnamed reference, which brokers before format version 5 cannot parse. */
-    public boolean needsFormat5() {
-        return needsFormat5;
     }
 
     FileDescriptor descriptor() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the running share group a backoff, and in some runs a delay, once the format version allows it. {@link BackoffCheck} finds a record
+ * Gives the running share group a backoff, and in some runs a delay. {@link BackoffCheck} finds a record
  * that returns early. One that never returns holds back the start offset, so {@link ShareWorkload} does not finish.
  */
 @NullMarked

@@ -80,7 +80,7 @@ public final class DeadLetterWorkload implements Workload {
         client.after(0, this::configureGroup);
     }
 
-    /** Retries until the settings are committed, which takes format version 3. Other brokers may still lack them. */
+    /** Retries until the settings are committed. Other brokers may still lack them. */
     private void configureGroup() {
         configured = cluster.running().stream().anyMatch(broker -> broker.broker()
                 .image()

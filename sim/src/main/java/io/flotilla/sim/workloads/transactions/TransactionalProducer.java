@@ -41,17 +41,13 @@ public final class TransactionalProducer {
     private static final int ADD_PARTITIONS_VERSION = 3;
     private static final int ADD_OFFSETS_VERSION = 4;
 
-    /**
-     * A timeout, another instance or a delayed request can cause these. A broker that has not yet seen the format version rise returns
-     * UNSUPPORTED_VERSION, and the delivery timeout REQUEST_TIMED_OUT.
-     */
+    /** A timeout, another instance or a delayed request can cause these. */
     private static final Set<ErrorCode> EXPECTED = EnumSet.of(
             ErrorCode.PRODUCER_FENCED,
             ErrorCode.INVALID_PRODUCER_EPOCH,
             ErrorCode.INVALID_PRODUCER_ID_MAPPING,
             ErrorCode.INVALID_TXN_STATE,
             ErrorCode.TRANSACTION_ABORTABLE,
-            ErrorCode.UNSUPPORTED_VERSION,
             ErrorCode.REQUEST_TIMED_OUT);
 
     /** The version of a request tells the broker which protocol is meant (KIP-890). */
