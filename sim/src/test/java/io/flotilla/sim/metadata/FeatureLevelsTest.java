@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
@@ -23,7 +24,7 @@ class FeatureLevelsTest {
     void aRestartedBrokerReportsNoLevelsUntilItHasCaughtUp() {
         cluster.start(3);
         cluster.runUntil(() -> cluster.image(3).features().areHighest());
-        assertThat(report(3).finalizedFeaturesEpoch()).isEqualTo(1);
+        assertThat(report(3).finalizedFeaturesEpoch()).isEqualTo(2);
 
         cluster.broker(3).losePower();
         for (int id = 1; id <= 2; id++) {
@@ -39,14 +40,14 @@ class FeatureLevelsTest {
 
         cluster.network.unblockAll();
         cluster.runUntil(cluster.broker(3)::isReady);
-        assertThat(report(3).finalizedFeaturesEpoch()).isEqualTo(1);
+        assertThat(report(3).finalizedFeaturesEpoch()).isEqualTo(2);
     }
 
     @Test
     void levelsRiseOnceAVoterThatNeverStartedIsRemoved() {
         cluster.start(2);
         cluster.run(3_000);
-        assertThat(cluster.image(1).features().formatVersion()).isEqualTo(1);
+        assertThat(cluster.image(1).features().formatVersion()).isEqualTo(FormatGate.FLOOR);
 
         RemoveRaftVoterRequest removal =
                 RemoveRaftVoterRequest.builder().clusterId(null).voterId(3).build();
