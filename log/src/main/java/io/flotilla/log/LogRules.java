@@ -13,10 +13,7 @@ public class LogRules implements FlushRules, KeepOrAbstain {
     /** The rules as they must be. */
     public static final LogRules LOG = new LogRules();
 
-    /**
-     * Just as safe, for simulations: even the smallest appends switch between redo journal and segment, and lead to snapshots. A few
-     * kilobytes suffice for a write during a sync.
-     */
+    /** Just as safe, for simulations: even the smallest appends switch between redo journal and segment, and lead to snapshots. */
     public static final LogRules SWITCHING = new LogRules() {
         @Override
         public int journalLimit(int chosenBytes, long round) {
@@ -25,11 +22,6 @@ public class LogRules implements FlushRules, KeepOrAbstain {
                 case 6 -> 128;
                 default -> chosenBytes;
             };
-        }
-
-        @Override
-        public int bytesPerSync(int chosenBytes) {
-            return 16 << 10;
         }
 
         @Override

@@ -5,7 +5,6 @@ import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.WrappedFileHandle;
 import io.flotilla.log.fs.WrappedFileSystem;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 
@@ -34,44 +33,6 @@ final class ForgetfulFiles extends WrappedFileSystem {
                 return !path.endsWith(marker) && files.exists(path);
             }
         };
-    }
-
-    /** A disk on which the broker believes that a sync also covers what was written while it ran, and so does not sync that. */
-    static FileSystem countingWritesDuringSyncs(FileSystem disk) {
-        return new WrappedFileSystem(disk) {
-            @Override
-            public FileHandle open(Path file, Access access) throws IOException {
-                return new CredulousHandle(files.open(file, access));
-            }
-        };
-    }
-
-    private static final class CredulousHandle extends WrappedFileHandle {
-        private boolean isSyncing;
-
-        /** Whether the last write came during a sync. */
-        private boolean seemsSynced;
-
-        CredulousHandle(FileHandle handle) {
-            super(handle);
-        }
-
-        @Override
-        public void write(ByteBuffer[] sources, int count, long position) throws IOException {
-            seemsSynced = isSyncing;
-            handle.write(sources, count, position);
-        }
-
-        @Override
-        public void sync() throws IOException {
-            if (seemsSynced) {
-                seemsSynced = false;
-                return;
-            }
-            isSyncing = true;
-            handle.sync();
-            isSyncing = false;
-        }
     }
 
     @Override

@@ -42,7 +42,6 @@ public enum WrongVariant {
     VOTES_NOT_SYNCED(path -> path.endsWith("hard-state.journal"), true, true),
     DIRECTORIES_NOT_SYNCED(path -> false, false, true),
     FAILED_SYNC_TRIED_AGAIN(path -> false, true, false),
-    WRITE_DURING_SYNC_COUNTED(Rules.ALL.withLog(LogRules.SWITCHING), ForgetfulFiles::countingWritesDuringSyncs),
     CACHED_WRITES_TRUSTED(Rules.ALL, files -> ForgetfulFiles.overlooking(files, "write-caching")),
     FETCH_BEYOND_THE_HIGH_WATERMARK(WrongServing.FETCH_BEYOND_THE_HIGH_WATERMARK),
     ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.ACKNOWLEDGED_BEFORE_COMMIT),
@@ -90,8 +89,7 @@ public enum WrongVariant {
     }
 
     boolean canShowIn(long seed) {
-        return WorkloadMix.isSlow(seed)
-                || (this != UNBOUNDED_FLUSH_ROUND && this != UNBOUNDED_FOLLOWER && this != WRITE_DURING_SYNC_COUNTED);
+        return WorkloadMix.isSlow(seed) || (this != UNBOUNDED_FLUSH_ROUND && this != UNBOUNDED_FOLLOWER);
     }
 
     /** A part of the message with which a seed must fail; empty if any failure counts. */

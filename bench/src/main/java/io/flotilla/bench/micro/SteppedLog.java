@@ -31,7 +31,7 @@ public final class SteppedLog {
     public SteppedLog(FileSystem files) throws IOException {
         MetaProperties identity = new MetaProperties("cluster", 1, new UUID(1, 1));
         directory = LogDirectory.open(files, Path.of("/data"), identity, disk::add);
-        // One thread does all the work. With a second one, a fast disk gets a sync for each 2 MiB.
+        // One thread does all the work.
         directory.setConcurrentSyncs(1);
         LogId id = new LogId("topic", new UUID(1, 2), 0);
         OpenResult opened =

@@ -30,11 +30,6 @@ final class DiskMeter {
     /** A saturated disk has no small rounds of its own, so one is forced after so many full ones. */
     private static final int FULL_ROUNDS_PER_PROBE = 32;
 
-    // A log that writes during its syncs hides the copy into the page cache, about 2 ms for 4 MiB, and pays one more
-    // sync for that. On a slower disk than this, the sync costs too much or the copy too little.
-    private static final long MAX_OVERLAP_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long MIN_OVERLAP_BYTES_PER_SECOND = 250_000_000;
-
     private final LongSupplier nanoTime;
     private final FlushRules rules;
 
@@ -44,7 +39,6 @@ final class DiskMeter {
     private volatile long zeroBytes;
     private volatile long peakBytesPerSecond;
     private volatile long syncNanos;
-    private volatile boolean overlapPays;
     private volatile double busyShare;
     private volatile double saturatedShare;
 
@@ -85,11 +79,6 @@ final class DiskMeter {
     /** See {@link SyncCost#bytes}. */
     int syncCostBytes() {
         return syncCostBytes;
-    }
-
-    /** Whether a log on this disk gains by writing during its syncs, although that halves their size. */
-    boolean overlapPays() {
-        return overlapPays;
     }
 
     /** The bytes that the next round may write. */
@@ -184,9 +173,6 @@ final class DiskMeter {
         if (!probed && (full || !small)) {
             resize(Math.max(plannedBytes, syncedBytes), tookNanos);
         }
-        // Busy processors lengthen rounds, so the shortest one says most about the disk.
-        long latency = Math.min(latencies[0], Math.min(latencies[1], latencies[2]));
-        overlapPays = latency <= MAX_OVERLAP_SYNC_NANOS && bytesPerSecond() >= MIN_OVERLAP_BYTES_PER_SECOND;
     }
 
     /** Keeps the median of the last three, which ignores a single pause. */
@@ -239,12 +225,8 @@ final class DiskMeter {
         }
     }
 
-    private long bytesPerSecond() {
-        return Math.max(1, budget * TimeUnit.SECONDS.toNanos(1) / roundNanos());
-    }
-
     DiskLoad load() {
-        long bytesPerSecond = bytesPerSecond();
+        long bytesPerSecond = Math.max(1, budget * TimeUnit.SECONDS.toNanos(1) / roundNanos());
         return new DiskLoad(
                 bytesPerSecond, Math.min(bytesPerSecond, peakBytesPerSecond), syncNanos, busyShare, saturatedShare);
     }

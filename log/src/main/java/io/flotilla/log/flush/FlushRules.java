@@ -14,9 +14,4 @@ public interface FlushRules {
     default int journalLimit(int chosenBytes, long round) {
         return chosenBytes;
     }
-
-    /** See {@link Flusher#bytesPerSync}. Every number up to the chosen one is safe. */
-    default int bytesPerSync(int chosenBytes) {
-        return chosenBytes;
-    }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.log.flush;
 
-import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.model.LogFailure;
@@ -58,9 +57,6 @@ public final class Flusher {
 
     private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicLong rounds = new AtomicLong();
-    /** The calls of {@link #syncSegment} that run now. */
-    private final AtomicInteger segmentSyncs = new AtomicInteger();
-
     private final AtomicBoolean running = new AtomicBoolean();
     /** Somebody has waited for a round since the last one began. */
     private volatile boolean awaited;
@@ -68,7 +64,6 @@ public final class Flusher {
     private final Map<FlushTarget, ShortageException> stalled = Collections.synchronizedMap(new LinkedHashMap<>());
 
     private final FairQueue queue = new FairQueue();
-    private final FlushRules rules;
     private final DiskMeter meter;
     private final HangWatch hangs;
 
@@ -91,7 +86,6 @@ public final class Flusher {
             LongSupplier nanoTime,
             FlushRules rules,
             Consumer<LogFailure> onFence) {
-        this.rules = rules;
         this.meter = new DiskMeter(nanoTime, rules);
         this.shared = new SharedFlush(meter);
         this.hangs = new HangWatch(directory, LOG);
@@ -159,21 +153,6 @@ public final class Flusher {
         return queuedBytes.get() > MOST_QUEUED_BYTES;
     }
 
-    /** Syncs a segment that has so many unsynced bytes. A failure fences the directory. */
-    public void syncSegment(FileHandle segment, long bytes) throws IOException {
-        segmentSyncs.incrementAndGet();
-        try {
-            segment.sync();
-        } catch (IOException e) {
-            // At once, because the caller may get the exception of a write that failed meanwhile instead.
-            fence(failureOf(e));
-            throw e;
-        } finally {
-            segmentSyncs.decrementAndGet();
-        }
-        synced(bytes);
-    }
-
     /** A target has completed a sync of so many bytes. */
     public void synced(long bytes) {
         meter.synced(bytes);
@@ -183,20 +162,6 @@ public final class Flusher {
     /** How many bytes the disk writes in the time of one more sync. */
     public int syncCostBytes() {
         return meter.syncCostBytes();
-    }
-
-    /**
-     * How many bytes of a log its next sync should cover. On a fast disk that would otherwise idle, that is half of what may be
-     * unsynced, so that the log can write the other half meanwhile.
-     */
-    public int bytesPerSync(int maxUnsyncedBytes) {
-        boolean overlaps = concurrency > 1 && meter.overlapPays() && segmentSyncs.get() == 0;
-        return rules.bytesPerSync(overlaps ? maxUnsyncedBytes / 2 : maxUnsyncedBytes);
-    }
-
-    /** The threads of the rounds, on which a target may run a part of its flush. */
-    public Executor executor() {
-        return executor;
     }
 
     /**

@@ -57,10 +57,6 @@ public final class LogFiles {
         this.namesAbove = namesAbove;
     }
 
-    public FileSystem fileSystem() {
-        return files;
-    }
-
     public Path directory() {
         return directory;
     }

@@ -2,11 +2,8 @@ package io.flotilla.log.write;
 
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileHandle;
-import io.flotilla.log.fs.ParallelIo;
 import io.flotilla.log.segment.LogFiles;
-import io.flotilla.log.write.LogSteps.Step;
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -124,19 +121,10 @@ final class ActiveFile {
         return checkpointDue;
     }
 
-    /** See {@link Flusher#bytesPerSync}. */
-    int bytesPerSync() {
-        return flusher.bytesPerSync(LogWriter.MOST_UNSYNCED_BYTES);
-    }
-
-    /** Runs both steps at the same time if a thread is free, and otherwise in order. Returns or throws once neither runs any more. */
-    void inParallel(Step first, Step second) throws IOException {
-        ParallelIo.forEach(files.fileSystem(), List.of(first, second), flusher.executor(), Step::run);
-    }
-
     /** Makes all written bytes durable in the file, which must be open. */
     void sync() throws IOException {
-        flusher.syncSegment(Objects.requireNonNull(handle), unsyncedBytes + journaledBytes);
+        Objects.requireNonNull(handle).sync();
+        flusher.synced(unsyncedBytes + journaledBytes);
         clearPending();
     }
 

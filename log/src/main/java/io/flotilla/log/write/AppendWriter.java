@@ -1,6 +1,5 @@
 package io.flotilla.log.write;
 
-import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.loop.LazyExecutor;
 import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.write.AppendGroup.Append;
@@ -55,20 +54,13 @@ final class AppendWriter {
             return;
         }
         Append first = group.first();
-        long spanBytes = group.last().end() - unsyncedStart;
-        if (spanBytes > LogWriter.MOST_UNSYNCED_BYTES) {
+        if (group.last().end() - unsyncedStart > LogWriter.MOST_UNSYNCED_BYTES) {
             syncAppends();
-        }
-        FileHandle handle = file.openToAppend(first.segment().baseOffset(), first.position());
-        if (file.unsyncedBytes() > 0 && spanBytes > file.bytesPerSync()) {
-            // This sync may miss the group, whose bytes therefore count as unsynced only afterwards.
-            file.inParallel(this::syncAppends, () -> group.write(handle));
-        } else {
-            group.write(handle);
         }
         if (file.unsyncedBytes() == 0) {
             unsyncedStart = first.start();
         }
+        group.write(file.openToAppend(first.segment().baseOffset(), first.position()));
         file.addUnsynced(group.bytes());
         unsyncedEntries += group.entries();
         lastWritten = group.lastComplete(lastWritten);

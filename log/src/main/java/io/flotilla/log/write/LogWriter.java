@@ -268,7 +268,7 @@ public final class LogWriter extends RedoTarget {
         for (Work work = queue.next(); work != null; work = queue.next()) {
             queue.begin(work);
             if (work instanceof Append append) {
-                if (group.isFullFor(append, file.bytesPerSync())) {
+                if (group.isFullFor(append, MOST_UNSYNCED_BYTES)) {
                     appends.writeGroup();
                 }
                 if (append.bytes().readableBytes() > left) {

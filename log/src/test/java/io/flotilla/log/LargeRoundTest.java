@@ -22,21 +22,19 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A busy log writes its next batches while it syncs the last ones. */
-class OverlappedSyncTest {
+/** A flush round writes more to one segment than may be unsynced, so it syncs in between. */
+class LargeRoundTest {
     private static final int BATCH_BYTES = 1_000_000;
     private static final int BATCHES = 8;
+    private static final int BATCHES_PER_SYNC = LogWriter.MOST_UNSYNCED_BYTES / BATCH_BYTES;
+    private static final long SYNC_NANOS = 100_000;
+    private static final long NANOS_PER_BYTE = 1;
 
     private final LogFixture fixture = new LogFixture();
-    private long syncNanos = 100_000;
-    private long nanosPerByte = 1;
     private Runnable beforeSyncReturns = () -> {};
 
-    private boolean isSyncing;
     private int syncs;
-    private int writesDuringSyncs;
     private long maxUnsyncedBytes;
 
     /** The first appends are small, to show the latency of a sync. Then the rounds grow until one holds a whole test. */
@@ -58,7 +56,6 @@ class OverlappedSyncTest {
             write(bytes);
         }
         syncs = 0;
-        writesDuringSyncs = 0;
     }
 
     private void write(int... batchBytes) {
@@ -74,38 +71,6 @@ class OverlappedSyncTest {
         write(sizes);
     }
 
-    @Test
-    void aQuickDiskWritesDuringAllSyncsButTheLast() throws IOException {
-        open();
-        writeBurst();
-
-        assertThat(syncs).isEqualTo(4);
-        assertThat(writesDuringSyncs).isEqualTo(3);
-        assertThat(fixture.log.durableIndex()).isEqualTo(fixture.log.lastIndex());
-        fixture.close();
-    }
-
-    @Test
-    void aDiskWithSlowSyncsGetsNoMoreOfThem() throws IOException {
-        syncNanos = 2_000_000;
-        open();
-        writeBurst();
-
-        assertThat(syncs).isEqualTo(2);
-        assertThat(writesDuringSyncs).isZero();
-        fixture.close();
-    }
-
-    @Test
-    void aDiskWithLittleBandwidthGetsNoMoreSyncs() throws IOException {
-        nanosPerByte = 8;
-        open();
-        writeBurst();
-
-        assertThat(writesDuringSyncs).isZero();
-        fixture.close();
-    }
-
     @ParameterizedTest
     @MethodSource("io.flotilla.log.Seeds#one")
     void aPowerLossDuringASyncTakesNothingThatWasReported(long seed) throws IOException {
@@ -115,7 +80,7 @@ class OverlappedSyncTest {
         writeBurst();
         assertSurvivesPowerLoss(random);
 
-        assertThat(writesDuringSyncs).isPositive();
+        assertThat(syncs).isEqualTo(BATCHES / BATCHES_PER_SYNC);
         fixture.close();
     }
 
@@ -135,23 +100,20 @@ class OverlappedSyncTest {
     }
 
     @Test
-    void bytesThatAreSyncingCountAsUnsynced() throws IOException {
+    void unsyncedBytesStayWithinWhatRecoveryAssumes() throws IOException {
         open();
         write(3_000_000, 2_000_000, 2_000_000, 1_000_000, 3_500_000, 100_000);
 
-        assertThat(writesDuringSyncs).isPositive();
         assertThat(maxUnsyncedBytes).isLessThanOrEqualTo(LogWriter.MOST_UNSYNCED_BYTES);
         fixture.close();
     }
 
-    /** A write that fails on an unreadable end stops only its log, which syncs once more. That must not hide the failed sync. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFailedSyncFailsWhatWasWrittenMeanwhile(boolean writeFailsFirst) throws IOException {
+    @Test
+    void aFailedSyncFailsTheRestOfTheRound() throws IOException {
         open();
         long reported = fixture.log.durableIndex();
         fixture.disk.setFaults((operation, path) -> {
-            if (operation == Operation.SYNC ? syncs == 1 : writeFailsFirst && isSyncing) {
+            if (operation == Operation.SYNC && syncs == 1) {
                 throw new IOException("Input/output error");
             }
         });
@@ -163,16 +125,16 @@ class OverlappedSyncTest {
     }
 
     @Test
-    void aWriteThatFindsTheDiskFullLeavesItsSyncValidAndResumes() throws IOException {
+    void aWriteThatFindsTheDiskFullLeavesTheLastSyncValidAndResumes() throws IOException {
         open();
         long reported = fixture.log.durableIndex();
         fixture.disk.setFaults((operation, path) -> {
-            if (operation == Operation.WRITE && isSyncing) {
+            if (operation == Operation.WRITE && syncs == 1) {
                 throw new NoSpaceException("full", null);
             }
         });
         writeBurst();
-        assertThat(fixture.log.durableIndex()).isEqualTo(reported + 2);
+        assertThat(fixture.log.durableIndex()).isEqualTo(reported + BATCHES_PER_SYNC);
 
         fixture.openFreely();
         assertThat(fixture.log.durableIndex()).isEqualTo(reported + BATCHES);
@@ -180,7 +142,7 @@ class OverlappedSyncTest {
         fixture.close();
     }
 
-    /** Lets the other flushing threads run during each sync. */
+    /** Lets time pass during each sync, and measures the unsynced bytes. */
     private final class SegmentHandle extends WrappedFileHandle {
         private final MemoryHandle file;
         private long writtenTo;
@@ -195,7 +157,6 @@ class OverlappedSyncTest {
         public void write(ByteBuffer[] sources, int count, long position) throws IOException {
             file.write(sources, count, position);
             writtenTo = file.size();
-            writesDuringSyncs += isSyncing ? 1 : 0;
             maxUnsyncedBytes = Math.max(maxUnsyncedBytes, writtenTo - syncedTo);
         }
 
@@ -204,11 +165,8 @@ class OverlappedSyncTest {
             long covered = writtenTo;
             syncs++;
             file.sync(() -> {
-                isSyncing = true;
-                fixture.nanos += syncNanos + (covered - syncedTo) * nanosPerByte;
-                fixture.tasks.runBackground();
+                fixture.nanos += SYNC_NANOS + (covered - syncedTo) * NANOS_PER_BYTE;
                 beforeSyncReturns.run();
-                isSyncing = false;
             });
             syncedTo = covered;
         }
