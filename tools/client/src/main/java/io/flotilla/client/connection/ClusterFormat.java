@@ -1,6 +1,7 @@
 package io.flotilla.client.connection;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import org.jspecify.annotations.NullMarked;
@@ -9,9 +10,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ClusterFormat {
     static final String FEATURE = "flotilla.version";
-
-    /** Below this format, brokers may ignore parts of a request instead of refusing it. */
-    private static final int MIN_FORMAT = 8;
 
     private static final ApiVersionsRequest REQUEST = ApiVersionsRequest.builder()
             .clientSoftwareName("flotilla")
@@ -25,17 +23,17 @@ public final class ClusterFormat {
                 .anyMatch(feature -> feature.name().equals(FEATURE));
     }
 
-    /** Throws unless the cluster is Flotilla, at a format that this release's commands support. */
+    /** Throws unless the cluster is Flotilla, at a format that this release's commands support. Older brokers may ignore parts of a request. */
     public static void require(KafkaClient client) {
         int format = client.call(REQUEST).finalizedFeatures().stream()
                 .filter(feature -> feature.name().equals(FEATURE))
                 .mapToInt(ApiVersionsResponse.FinalizedFeature::maxVersionLevel)
                 .findFirst()
                 .orElse(0);
-        if (format < MIN_FORMAT) {
+        if (format < FormatGate.FLOOR) {
             throw ClientException.fatal("this command needs a Flotilla cluster at format version %d or newer, but %s"
                     .formatted(
-                            MIN_FORMAT,
+                            FormatGate.FLOOR,
                             format == 0
                                     ? "this cluster reports none"
                                     : "this one is at " + format + "; see docs/operate/upgrades.md"));
