@@ -12,7 +12,6 @@ import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.recovery.AbortScan;
 import io.flotilla.log.segment.LogState;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -191,9 +190,8 @@ final class LogAborts {
             });
             return;
         }
-        boolean mayWrite =
-                FormatGate.ABORT_INDEX_FILES.isOpenAt(store.formatVersion().getAsInt());
-        AbortIndex.Append append = mayWrite ? log.state().nextAbortAppend(MIN_APPEND) : null;
+
+        AbortIndex.Append append = log.state().nextAbortAppend(MIN_APPEND);
         if (append != null) {
             snapshotWanted |= index.recent().size() >= AbortIndex.MAX_APPEND;
             change(() -> {

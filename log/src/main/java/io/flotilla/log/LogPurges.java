@@ -2,7 +2,6 @@ package io.flotilla.log;
 
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.PurgeMarks;
-import io.flotilla.wire.format.FormatGate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LogPurges {
-    private static final long SAVE_RETRY_MS = 60_000;
 
     private final PartitionLog log;
     private final LogStore store;
     private PurgeMarks marks;
 
-    /** The file lacks {@link #marks}: it is corrupt, or the directory's format version does not allow it yet. */
+    /** The file lacks {@link #marks}: it is corrupt, or they have just changed. */
     private boolean unsaved;
     /** At most the purged index, which also covers tombstones and markers that compaction has kept. A restart loses the difference. */
     private long removedIndex;
@@ -90,16 +88,14 @@ public final class LogPurges {
         save();
     }
 
-    /** When {@link #save} is worth another try: nothing tells a log that the format version has risen. */
+    /** When {@link #save} is due. Only a corrupt file waits for a tick. */
     long nextTickMs(long nowMs) {
-        return unsaved ? nowMs + SAVE_RETRY_MS : Deadlines.NEVER;
+        return unsaved && log.isUsable() ? nowMs : Deadlines.NEVER;
     }
 
     /** Queues the file's update, if one is due, ahead of the appends and swaps that depend on it. */
     void save() {
-        if (unsaved
-                && log.isUsable()
-                && FormatGate.PURGE_MARKS_FILE.isOpenAt(store.formatVersion().getAsInt())) {
+        if (unsaved && log.isUsable()) {
             unsaved = false;
             log.writer().steps().savePurgeMarks(marks);
             log.writer().kick();

@@ -13,7 +13,6 @@ import io.flotilla.log.write.WriteProgress;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -23,7 +22,6 @@ import java.util.function.LongSupplier;
  * @param reads runs what reads from files
  * @param nanoTime a monotonic clock
  * @param recheckMs how long what was written or checked may be sent to consumers without being checked again, in milliseconds
- * @param formatVersion the newest format that files may be written in; it can rise at any time
  * @param cache what all logs of the directory hold in memory
  * @param removals removes what a snapshot has replaced
  * @param onCommitMark told when a log's commit mark changes, once for each {@link PartitionLog#watchCommitMark}
@@ -39,7 +37,7 @@ public record LogStore(
         ReadQueues reads,
         LongSupplier nanoTime,
         LongSupplier recheckMs,
-        IntSupplier formatVersion,
+
         ByteBufAllocator allocator,
         TailCache cache,
         LogRules rules,

@@ -39,7 +39,6 @@ class AbortFilesTest extends TransactionalLog {
 
     /** Two segments and two files. Producer 7's transaction spans the segments, and only "b" is visible. */
     private void writeSpanningAbort() throws IOException {
-        allowAbortFiles();
         write(7, "a", "aborted");
         write(8, "a", "aborted");
         end(8, ABORT);
@@ -81,17 +80,10 @@ class AbortFilesTest extends TransactionalLog {
     }
 
     @Test
-    void filesWaitForTheFormatVersionAndThenTakeOverFromTheSnapshot() throws IOException {
+    void filesTakeOverFromTheSnapshot() throws IOException {
         abort(3);
         append("b", "plain");
         roll();
-        fixture.closeAndReopen();
-        assertThat(filesOnDisk()).isEmpty();
-        assertThat(snapshotVersion()).isEqualTo(4);
-
-        allowAbortFiles();
-        fixture.log.tick(fixture.now);
-        fixture.tasks.runAll();
         fixture.closeAndReopen();
         assertThat(snapshotVersion()).isEqualTo(6);
         assertThat(index().recent().size()).isZero();
@@ -100,7 +92,6 @@ class AbortFilesTest extends TransactionalLog {
 
     @Test
     void onlyCommittedMarkersLeaveTheHeap() throws IOException {
-        allowAbortFiles();
         fixture.log.reconfigure(LARGE_SEGMENTS);
         abort(LogAborts.MIN_APPEND + 1);
         fixture.log.committed(fixture.log.lastIndex() - 1);
@@ -234,7 +225,6 @@ class AbortFilesTest extends TransactionalLog {
 
     @Test
     void anUnreadableSectorCostsOnlyARebuild() throws IOException {
-        allowAbortFiles();
         fixture.log.reconfigure(LARGE_SEGMENTS);
         abort(LogAborts.MIN_APPEND);
         commitAll();
@@ -263,7 +253,6 @@ class AbortFilesTest extends TransactionalLog {
 
     private boolean losesPowerBefore(int change) throws IOException {
         fixture.open();
-        allowAbortFiles();
         int[] left = {change};
         fixture.disk.setFaults((operation, path) -> {
             if (operation.isChange() && left[0]-- <= 0) {
@@ -309,7 +298,6 @@ class AbortFilesTest extends TransactionalLog {
     /** The first entry of the file begins after the second. */
     @Test
     void aRebuiltFileHidesALongTransactionFromASmallFetch() throws IOException {
-        allowAbortFiles();
         write(7, "a", "aborted");
         write(8, "b", "aborted");
         end(8, ABORT);
@@ -336,7 +324,6 @@ class AbortFilesTest extends TransactionalLog {
 
     @Test
     void newAbortsDoNotOverwriteAFileThatWaitsForItsRebuild() throws IOException {
-        allowAbortFiles();
         fixture.log.reconfigure(LARGE_SEGMENTS);
         abort(LogAborts.MIN_APPEND);
         commitAll();
@@ -379,7 +366,6 @@ class AbortFilesTest extends TransactionalLog {
 
     @Test
     void aRebuildThatASwapOvertakesIsRepeatedAndReportsNoDamage() throws IOException {
-        allowAbortFiles();
         write(7, "a", "aborted");
         for (int i = 1; i < 5; i++) {
             append("b", String.valueOf(i));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjIntConsumer;
@@ -84,7 +83,6 @@ class AgedLogTest {
         fixture.config = LogConfig.DEFAULT;
         fixture.disk.setFaults((operation, path) -> operations.incrementAndGet());
         fixture.open();
-        fixture.directory.raiseFormat(FormatGate.ABORT_INDEX_FILES.since());
         return fixture;
     }
 }

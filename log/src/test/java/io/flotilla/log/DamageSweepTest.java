@@ -12,7 +12,6 @@ import io.flotilla.log.fs.memory.FileDamage;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.verdict.LossEvidence;
 import io.flotilla.log.verdict.VoteVerdict;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +30,6 @@ import org.slf4j.LoggerFactory;
 /** No damage to one file lets a replica vote without what it acknowledged, and each part of the rule is needed for that. */
 @Tag("ci")
 class DamageSweepTest {
-    private static final int FORMAT = FormatGate.CHECKED_VOTE_FRAMES.since();
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.flotilla");
     private final Level level = logger.getLevel();
@@ -93,7 +91,7 @@ class DamageSweepTest {
                 return evidence == ignored ? VoteVerdict.KEEP : super.judge(evidence);
             }
         };
-        StoppedReplica replica = new StoppedReplica(new History(content, tail, journaled, stop), FORMAT);
+        StoppedReplica replica = new StoppedReplica(new History(content, tail, journaled, stop));
         Predicate<Case> chosen =
                 damage -> damage.kind() == kind && damage.file().toString().endsWith(file);
 
@@ -111,7 +109,7 @@ class DamageSweepTest {
     })
     void damageThatRecoveryDoesNotReadCausesNoViolation(Tail tail, boolean journaled, LastStop stop)
             throws IOException {
-        StoppedReplica replica = new StoppedReplica(new History(Content.PLAIN, tail, journaled, stop), FORMAT);
+        StoppedReplica replica = new StoppedReplica(new History(Content.PLAIN, tail, journaled, stop));
         Predicate<Case> inLog = damage -> damage.file().startsWith(replica.fixture.path());
 
         assertThat(violations(replica, LogRules.LOG, inLog)).isEmpty();
@@ -121,20 +119,8 @@ class DamageSweepTest {
     void aSegmentFromBeforeATruncationDoesNotPassForTheCommittedEntries() throws IOException {
         History history = new History(Content.PLAIN, Tail.MID_SEGMENT, false, LastStop.KILLED);
 
-        assertThat(violations(new StoppedReplica(history, FORMAT), LogRules.LOG, damage -> damage.kind() == null))
+        assertThat(violations(new StoppedReplica(history), LogRules.LOG, damage -> damage.kind() == null))
                 .isEmpty();
-    }
-
-    @Test
-    void anOlderFormatDoesNotRequireTheRedoJournal() throws IOException {
-        History history = new History(Content.PLAIN, Tail.AT_SNAPSHOT, true, LastStop.POWER_LOST);
-
-        assertThat(violations(
-                        new StoppedReplica(history, FormatGate.REQUIRED_REDO_JOURNAL.since() - 1),
-                        LogRules.LOG,
-                        damage -> damage.kind() == FileDamage.DELETED))
-                .isNotEmpty()
-                .allMatch(violation -> violation.contains("redo-"));
     }
 
     private static List<String> violations(Content content, Predicate<Case> chosen) throws IOException {
@@ -142,7 +128,7 @@ class DamageSweepTest {
         for (Tail tail : Tail.values()) {
             for (LastStop stop : LastStop.values()) {
                 for (boolean journaled : List.of(false, true)) {
-                    StoppedReplica replica = new StoppedReplica(new History(content, tail, journaled, stop), FORMAT);
+                    StoppedReplica replica = new StoppedReplica(new History(content, tail, journaled, stop));
                     found.addAll(violations(replica, LogRules.LOG, chosen));
                 }
             }

@@ -6,7 +6,6 @@ import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.RaftEntryBatch;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
@@ -45,10 +44,7 @@ class DerivedFilesTest {
 
         Stopped(boolean trimmed, boolean compacted, boolean killed) throws IOException {
             fixture.open();
-            fixture.directory.raiseFormat(FormatGate.PARTITION_METADATA_CONFIGURATION.since());
-            fixture.await(fixture.log.close());
-            fixture.directory.logs().delete(LogFixture.ID);
-            fixture.closeAndReopen();
+
             fixture.await(
                     fixture.directory.journal().save(LogFixture.ID.group(), new HardState(1, 1), fixture.tasks.loop));
             fixture.log.append(Batches.leaderChange(1, 1), 1, fixture.now);

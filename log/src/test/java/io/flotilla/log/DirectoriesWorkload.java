@@ -46,7 +46,7 @@ final class DirectoriesWorkload {
     private final List<Member> members = new ArrayList<>();
     private final LogConfig config;
     private final long redoBytes;
-    private final int formatVersion;
+
     private long now = 1_000_000;
     private int term;
     private boolean isShort;
@@ -63,7 +63,7 @@ final class DirectoriesWorkload {
                 .cacheBytes(any.cacheBytes())
                 .build();
         redoBytes = drawn.redoBytes;
-        formatVersion = seed % 2 == 0 ? 4 : 5;
+
         for (int i = 0; i < LOGS; i++) {
             members.add(new Member(new LogId("topic", new UUID(7, 8), i)));
         }
@@ -75,7 +75,7 @@ final class DirectoriesWorkload {
             directories[i] = LogDirectory.open(
                     disk,
                     Path.of("/data" + i),
-                    new MetaProperties("cluster", 1, new UUID(1, i), formatVersion),
+                    new MetaProperties("cluster", 1, new UUID(1, i)),
                     tasks.background,
                     tasks.background,
                     UnpooledByteBufAllocator.DEFAULT,

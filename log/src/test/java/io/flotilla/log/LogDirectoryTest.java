@@ -372,13 +372,13 @@ class LogDirectoryTest {
     }
 
     @Test
-    void aNewLogCostsTwoSyncsOfFilesAndTwoOfDirectories() throws IOException {
+    void aNewLogCostsOneSyncOfAFileAndTwoOfDirectories() throws IOException {
         LogDirectory directory = open(NODE_1);
         Map<MemoryFileSystem.Operation, Integer> operations = new EnumMap<>(MemoryFileSystem.Operation.class);
         disk.setFaults((operation, path) -> operations.merge(operation, 1, Integer::sum));
         PartitionLog log = openLog(directory, TOPIC);
         assertThat(operations)
-                .containsEntry(MemoryFileSystem.Operation.SYNC, 2)
+                .containsEntry(MemoryFileSystem.Operation.SYNC, 1)
                 .containsEntry(MemoryFileSystem.Operation.SYNC_DIRECTORY, 2);
         close(log);
         close(directory);
@@ -447,13 +447,13 @@ class LogDirectoryTest {
     @Test
     void aRaisedFormatSurvivesAPowerLossAndIsNeverLowered() throws IOException {
         LogDirectory directory = open(NODE_1);
-        directory.raiseFormat(3);
-        directory.raiseFormat(2);
+        directory.raiseFormat(10);
+        directory.raiseFormat(9);
         directory.abandon();
         disk.powerLoss(Seeds.nothingKept());
 
         assertThat(MetaProperties.read(disk, ROOT).orElseThrow().formatVersion())
-                .isEqualTo(3);
+                .isEqualTo(10);
     }
 
     /** Recovery would take a write in progress for a torn one, and cut it off. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
@@ -16,9 +17,11 @@ import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecoveryReport;
+import io.flotilla.testing.FixtureFiles;
 import io.flotilla.wire.record.Compression;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,6 +106,14 @@ public final class LogFixture {
     /** Where the files of the log are. */
     public Path path() {
         return root.resolve(ID.directoryName());
+    }
+
+    /** Puts the files of a frozen log directory on the disk, durably. */
+    public void unpack(String fixture) throws IOException {
+        SmallFiles.createDirectories(files, path());
+        for (var file : FixtureFiles.read(fixture).entrySet()) {
+            SmallFiles.replace(files, root.resolve(file.getKey()), ByteBuffer.wrap(file.getValue()));
+        }
     }
 
     private Losses losses() {

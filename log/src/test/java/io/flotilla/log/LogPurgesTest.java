@@ -3,22 +3,15 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.segment.PurgeMarksFile;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log takes no entries from a source that has purged a tombstone which it needs. */
 class LogPurgesTest extends CompactedLog {
-    @BeforeEach
-    void allowTheFile() throws IOException {
-        fixture.directory.raiseFormat(FormatGate.PURGE_MARKS_FILE.since());
-    }
-
     private LogPurges purges() {
         return fixture.log.purges();
     }

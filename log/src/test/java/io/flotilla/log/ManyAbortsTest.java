@@ -10,7 +10,6 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.PreparedObject;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.TransactionMarker;
@@ -75,13 +74,13 @@ class ManyAbortsTest {
     @Test
     @Tag("full")
     void aSnapshotOfFormat3WithManyAbortsMigratesAndShrinks() throws IOException {
-        open(root);
-        write(70);
-        fixture.closeAndReopen();
+        fixture.files = new JdkFileSystem();
+        fixture.root = root;
+        fixture.unpack("format-3-aborts");
         assertThat(snapshotBytes()).isGreaterThan(70L * ROUND * 32);
-        checkReads(70);
 
-        fixture.directory.raiseFormat(FormatGate.ABORT_INDEX_FILES.since());
+        open(root);
+        checkReads(70);
         fixture.log.tick(fixture.now);
         fixture.tasks.runAll();
         assertThat(snapshotBytes()).isLessThan(MAX_SNAPSHOT_BYTES);
@@ -91,7 +90,6 @@ class ManyAbortsTest {
 
     private void check(Path directory, int rounds) throws IOException {
         open(directory);
-        fixture.directory.raiseFormat(FormatGate.ABORT_INDEX_FILES.since());
         write(rounds);
         assertThat(index().recent().size()).isLessThan(LogAborts.MIN_APPEND);
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +24,6 @@ class RedoLossTest extends RecoveryFixture {
         fixture.redoBytes = 16 << 10;
         fixture.config = LogConfig.DEFAULT;
         fixture.open();
-        fixture.directory.raiseFormat(FormatGate.REQUIRED_REDO_JOURNAL.since());
     }
 
     private long lap(int file) throws IOException {

@@ -18,7 +18,6 @@ import io.flotilla.log.redo.RedoFrame;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -37,8 +36,7 @@ import org.junit.jupiter.api.Test;
 class RedoReplayTest {
     private static final Path ROOT = Path.of("/data");
     private static final UUID ID = new UUID(1, 2);
-    private static final MetaProperties OWNER =
-            new MetaProperties("cluster", 1, ID, FormatGate.GROWING_REDO_JOURNAL.since(), null);
+    private static final MetaProperties OWNER = new MetaProperties("cluster", 1, ID);
     private static final int LOGS = 10;
     private static final long MIB = 1 << 20;
 

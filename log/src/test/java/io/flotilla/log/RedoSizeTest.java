@@ -17,19 +17,17 @@ class RedoSizeTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        // logs, kB/s, setting, format version, spare MiB, MiB of the first two laps
-        "many busy logs,         2048, 30000,       -1, 7, 9999, 96",
-        "few logs,               1000, 30000,       -1, 7, 9999, 64",
-        "a slow load,            2048,  1000,       -1, 7, 9999, 64",
-        "an explicit size,       2048, 30000, 67108864, 7, 9999, 64",
-        "a cluster at format 6,  2048, 30000,       -1, 6, 9999, 64",
-        "a disk that is filling, 2048, 30000,       -1, 7,  320, 72",
-        "a nearly full disk,     2048, 30000,       -1, 7,  200, 64"
+        // logs, kB/s, setting, spare MiB, MiB of the first two laps
+        "many busy logs,         2048, 30000,       -1, 9999, 96",
+        "few logs,               1000, 30000,       -1, 9999, 64",
+        "a slow load,            2048,  1000,       -1, 9999, 64",
+        "an explicit size,       2048, 30000, 67108864, 9999, 64",
+        "a disk that is filling, 2048, 30000,       -1,  320, 72",
+        "a nearly full disk,     2048, 30000,       -1,  200, 64"
     })
     void onlyAFastLoadOnManyLogsGrowsIt(
-            String name, int logs, int kbPerSecond, long setting, int format, long spareMib, long expectedMib)
-            throws IOException {
-        try (VolumeLoad load = new VolumeLoad(logs, setting, format)) {
+            String name, int logs, int kbPerSecond, long setting, long spareMib, long expectedMib) throws IOException {
+        try (VolumeLoad load = new VolumeLoad(logs, setting)) {
             load.leaveSpare(spareMib * MIB);
             load.offer(VOLUME, 4_000, kbPerSecond * 1_000L, 100 * MIB);
             // A lap ends early if the next frame, of up to 4 MiB, does not fit.

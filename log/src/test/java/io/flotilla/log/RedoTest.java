@@ -15,7 +15,6 @@ import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -338,7 +337,6 @@ class RedoTest {
     private void openWithRequiredJournal() throws IOException {
         fixture.hasPeers = true;
         fixture.open();
-        fixture.directory.raiseFormat(FormatGate.REQUIRED_REDO_JOURNAL.since());
         fixture.tasks.runAll();
     }
 

@@ -52,7 +52,7 @@ final class StoppedReplica extends TransactionalLog {
     /** How much of the newest segment lies below the commit mark. */
     final long committedBytes;
 
-    StoppedReplica(History history, int formatVersion) throws IOException {
+    StoppedReplica(History history) throws IOException {
         this.history = history;
         fixture.config = LogFixture.SMALL.toBuilder()
                 .segmentBytes(16 << 10)
@@ -64,7 +64,6 @@ final class StoppedReplica extends TransactionalLog {
                 history.tail == Tail.AT_SCHEDULED_SNAPSHOT || history.tail == Tail.AFTER_SCHEDULED_SNAPSHOT;
         fixture.rules = isScheduled ? ReplayBoundTest.SCALED : LogRules.LOG;
         fixture.open();
-        fixture.directory.raiseFormat(formatVersion);
         writeClosedSegments();
         appendRecords(1);
         commitAll();

@@ -12,7 +12,6 @@ import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.verdict.VoteFloor;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
@@ -262,7 +261,6 @@ class TornWriteTest extends RecoveryFixture {
         fixture.config = LogConfig.DEFAULT;
         fixture.redoBytes = redoBytes;
         fixture.open();
-        fixture.directory.raiseFormat(FormatGate.REQUIRED_REDO_JOURNAL.since());
         append(2);
         fixture.log.append(CompactedLog.record("key", ("\0".repeat(511) + "@").repeat(3), 1), 1, 0);
         fixture.killBeforeTheSync();

@@ -10,17 +10,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What compaction does with transactions and their markers. */
 class TransactionCompactionTest extends TransactionalLog {
-    @BeforeEach
-    void raiseFormat() throws IOException {
-        allowAbortFiles();
-    }
 
     /** Compacts again after {@code delete.retention.ms}. */
     private void compactLater(long everywhere) throws IOException {

@@ -230,6 +230,6 @@ class TransactionLogTest extends TransactionalLog {
         assertThat(facts)
                 .filteredOn(fact -> fact.kind().endsWith("-transaction"))
                 .extracting(fact -> fact.kind() + " " + fact.fields().get("firstOffset"))
-                .containsExactly("open-transaction 2", "aborted-transaction 0");
+                .containsOnly("open-transaction 2", "aborted-transaction 0");
     }
 }

@@ -29,10 +29,6 @@ class TransactionModelTest extends TransactionalLog {
     void readersSeeExactlyTheCommittedRecords(RepetitionInfo repetition) throws IOException {
         random = new Random(repetition.getCurrentRepetition());
         for (int step = 0; step < STEPS; step++) {
-            // A third of the runs keep aborted transactions in the heap for a while, and then migrate.
-            if (step == (repetition.getCurrentRepetition() % 3 == 0 ? 150 : 0)) {
-                allowAbortFiles();
-            }
             step(step, repetition.getCurrentRepetition() % 2 == 0);
             assertThat(fixture.log.lastStableOffset()).isEqualTo(stableOffset());
             if (step % 10 == 0) {

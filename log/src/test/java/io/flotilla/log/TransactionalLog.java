@@ -2,7 +2,6 @@ package io.flotilla.log;
 
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
@@ -23,10 +22,6 @@ abstract class TransactionalLog extends CompactedLog {
     static final boolean COMMIT = true;
     static final boolean ABORT = false;
     private static final int MAX_RETRIES = 20;
-
-    void allowAbortFiles() throws IOException {
-        fixture.directory.raiseFormat(FormatGate.ABORT_INDEX_FILES.since());
-    }
 
     List<AbortedTransaction> aborted(long fromOffset, long toOffset) throws IOException {
         return fixture.log.abortedTransactions(fromOffset, toOffset).between(fromOffset, toOffset);
@@ -136,7 +131,6 @@ abstract class TransactionalLog extends CompactedLog {
     LogFixture newFollower() throws IOException {
         LogFixture follower = new LogFixture();
         follower.open();
-        follower.directory.raiseFormat(fixture.directory.identity().formatVersion());
         follower.log.installSnapshot(fixture.log.snapshotForInstall().bytes());
         follower.tasks.runAll();
         return follower;

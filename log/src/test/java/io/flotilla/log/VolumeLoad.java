@@ -13,7 +13,6 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.redo.RedoJournal;
-import io.flotilla.wire.format.FormatGate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -70,10 +69,10 @@ final class VolumeLoad implements AutoCloseable {
     private long longestRound;
 
     VolumeLoad(int partitions) throws IOException {
-        this(partitions, LogFixture.BY_LOAD, FormatGate.GROWING_REDO_JOURNAL.since());
+        this(partitions, LogFixture.BY_LOAD);
     }
 
-    VolumeLoad(int partitions, long redoBytes, int formatVersion) throws IOException {
+    VolumeLoad(int partitions, long redoBytes) throws IOException {
         fixture.redoBytes = redoBytes;
         fixture.files = new WrappedFileSystem(fixture.disk) {
             @Override
@@ -95,7 +94,6 @@ final class VolumeLoad implements AutoCloseable {
             }
         };
         fixture.open();
-        fixture.directory.raiseFormat(formatVersion);
         leaveSpare(Long.MAX_VALUE);
         for (int partition = 0; partition < partitions; partition++) {
             logs.add(open(new LogId("load", new UUID(1, 1), partition)));

@@ -6,7 +6,6 @@ import io.flotilla.log.counter.DirectoryCounter;
 import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.ShortageException;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -127,11 +126,7 @@ public final class DirectoryCounters implements StampExchange {
         void advanceIfDue(long metadataOffset) {
             long period = clock.millis() / IDLE_PERIOD_MS;
             boolean isDue = rounds != directory.flushRounds() || idlePeriod != period;
-            if (isDue
-                    && hasPeers
-                    && !saving.get()
-                    && FormatGate.DIRECTORY_COUNTERS.isOpenAt(
-                            directory.identity().formatVersion())) {
+            if (isDue && hasPeers && !saving.get()) {
                 rounds = directory.flushRounds();
                 idlePeriod = period;
                 directory.counter().advance(run, metadataOffset);

@@ -15,7 +15,6 @@ import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogDirectoryException;
 import io.flotilla.log.model.LogId;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -157,7 +156,7 @@ public final class LogDirectories {
         return LogDirectory.open(
                 new ClusterTimeFiles(environment.files(), environment.clock()),
                 path,
-                new MetaProperties(cluster, nodeId, environment.random().newUuid(), FormatGate.FLOOR),
+                new MetaProperties(cluster, nodeId, environment.random().newUuid()),
                 environment.scheduler().newDiskPool(),
                 environment.scheduler().newSyncPool(),
                 environment.allocator(),

@@ -92,7 +92,7 @@ public final class OfflineUpgradeGuard {
             for (Path path : config.logDirs()) {
                 Path log = path.resolve(LogId.METADATA.directoryName());
                 // After a power loss, only the redo journal may have the last registration.
-                if (files.exists(log) && !LastStop.read(files, path).mayHaveLostSectors()) {
+                if (files.exists(log) && !LastStop.inspect(files, path).mayHaveLostSectors()) {
                     return knowsOnly(config.nodeId(), files, log);
                 }
             }

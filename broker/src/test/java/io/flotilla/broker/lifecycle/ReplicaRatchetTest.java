@@ -25,7 +25,7 @@ class ReplicaRatchetTest {
     @Test
     void filesSyncsAndOpensPerReplica() throws IOException {
         TestBroker broker = cluster.broker(1);
-        broker.directory("/data").raiseFormat(5);
+
         broker.files.setFaults((operation, path) -> operations.add(operation));
 
         cluster.createTopic("many", PARTITIONS);

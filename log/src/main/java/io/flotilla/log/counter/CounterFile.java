@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One copy of the file {@code counter}: two slots of equal size, overwritten in turn. So a write takes one sync and no free space, and a torn
+ * The file {@code counter}: two slots of equal size, overwritten in turn. So a write takes one sync and no free space, and a torn
  * write leaves the previous state. Blocking; not thread-safe.
  */
 final class CounterFile {

@@ -25,10 +25,10 @@ public final class DirectoryCounter {
     private final Supplier<UUID> directoryId;
     private final AtomicReference<CounterState> latest;
 
-    /** Guards {@link #copies}, {@link #closed} and changes of {@link #stored}. */
+    /** Guards {@link #file}, {@link #closed} and changes of {@link #stored}. */
     private final Lock writing;
 
-    private final List<CounterFile> copies;
+    private final CounterFile file;
     private boolean closed;
     private volatile CounterState stored;
 
@@ -39,10 +39,8 @@ public final class DirectoryCounter {
     public DirectoryCounter(FileSystem files, Path directory, Supplier<UUID> directoryId) throws IOException {
         this.directoryId = directoryId;
         this.writing = files.newLock();
-        this.copies = StateFile.COUNTER.copies(directory).stream()
-                .map(copy -> new CounterFile(files, copy))
-                .toList();
-        this.stored = new CounterFile(files, StateFile.COUNTER.source(files, directory)).read();
+        this.file = new CounterFile(files, StateFile.COUNTER.visible(directory));
+        this.stored = file.read();
         this.latest = new AtomicReference<>(stored);
     }
 
@@ -129,9 +127,7 @@ public final class DirectoryCounter {
         try {
             if (!closed && hasChanges()) {
                 CounterState state = current();
-                for (CounterFile copy : copies) {
-                    copy.write(state);
-                }
+                file.write(state);
                 stored = state;
                 written = true;
             }

@@ -10,16 +10,17 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.function.UnaryOperator;
 
-/** Whose a log directory is, and the refusal of all others. Blocking; not thread-safe, except for {@link #get}. */
+/** Whose a log directory is, and the refusal of all others. Blocking; thread-safe once the directory has an identity. */
 final class DirectoryIdentity {
     private static final String LOCK_FILE = ".lock";
 
     private final FileSystem files;
     private final Path path;
     private final Closeable lock;
-    private final AtomicBoolean raisingFormat = new AtomicBoolean();
+    private final Lock writing;
     private volatile MetaProperties identity;
     /** What this process would call a new directory. */
     private UUID idIfNew;
@@ -32,6 +33,7 @@ final class DirectoryIdentity {
     DirectoryIdentity(FileSystem files, Path path) throws IOException {
         this.files = files;
         this.path = path;
+        this.writing = files.newLock();
         this.lock = lock();
     }
 
@@ -84,50 +86,40 @@ final class DirectoryIdentity {
 
     /** Gives the directory another id, as if a new one had come in its place. */
     void renew() throws IOException {
-        MetaProperties renewed = new MetaProperties(
-                identity.clusterId(), identity.nodeId(), idIfNew, identity.formatVersion(), identity.foundingId());
-        renewed.write(files, path);
-        identity = renewed;
+        update(old ->
+                new MetaProperties(old.clusterId(), old.nodeId(), idIfNew, old.formatVersion(), old.foundingId()));
     }
 
     /** Notes which cluster the directory belongs to, if that is not known yet. */
     void joinCluster(String clusterId, String foundingId) throws IOException {
         refuseOtherCluster(identity.clusterId(), clusterId);
         if (identity.clusterId() == null) {
-            MetaProperties joined = new MetaProperties(
-                    clusterId, identity.nodeId(), identity.directoryId(), identity.formatVersion(), foundingId);
-            joined.write(files, path);
-            identity = joined;
+            update(old ->
+                    new MetaProperties(clusterId, old.nodeId(), old.directoryId(), old.formatVersion(), foundingId));
         }
     }
 
-    /**
-     * Records a higher format version. Does nothing until {@link #joinCluster} has finished, or while another call writes: two
-     * writers would share the temporary file.
-     */
+    /** Records a format version, unless the directory has a higher one. */
     void raiseFormat(int formatVersion) throws IOException {
-        if (identity.clusterId() == null || !raisingFormat.compareAndSet(false, true)) {
-            return;
-        }
-        try {
-            if (identity.formatVersion() < formatVersion) {
-                MetaProperties raised = new MetaProperties(
-                        identity.clusterId(),
-                        identity.nodeId(),
-                        identity.directoryId(),
-                        formatVersion,
-                        identity.foundingId());
-                raised.write(files, path);
-                identity = raised;
-            }
-        } finally {
-            raisingFormat.set(false);
+        if (identity.formatVersion() < formatVersion) {
+            update(old -> new MetaProperties(
+                    old.clusterId(),
+                    old.nodeId(),
+                    old.directoryId(),
+                    Math.max(old.formatVersion(), formatVersion),
+                    old.foundingId()));
         }
     }
 
-    /** The newest format that files may be written in. Any thread. */
-    int formatVersion() {
-        return identity == null ? 1 : identity.formatVersion();
+    private void update(UnaryOperator<MetaProperties> change) throws IOException {
+        writing.lock();
+        try {
+            MetaProperties changed = change.apply(identity);
+            changed.write(files, path);
+            identity = changed;
+        } finally {
+            writing.unlock();
+        }
     }
 
     MetaProperties get() {

@@ -181,12 +181,7 @@ public final class DirectoryLogs {
     public boolean rebuildSnapshot(LogId id, byte[] configuration, LogConfig config, long nowMs) throws IOException {
         beforeChange(id);
         HardStateJournal journal = requireJournal();
-        return new SnapshotRebuild(
-                        directory.files(),
-                        filesOf(id),
-                        config,
-                        nowMs,
-                        directory.identity().formatVersion())
+        return new SnapshotRebuild(directory.files(), filesOf(id), config, nowMs)
                 .run(
                         configuration,
                         journal.committed(id.group()),

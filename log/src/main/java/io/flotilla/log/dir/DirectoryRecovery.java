@@ -55,12 +55,8 @@ final class DirectoryRecovery {
         this.rule = rule;
     }
 
-    /**
-     * Does all that is to be done. Where there is no room for it, it may be run again.
-     *
-     * @return terms and votes of the groups whose logs are here
-     */
-    HardStateJournal run() throws IOException {
+    /** Does all that is to be done, except for {@link #openVotes}. Where there is no room for it, it may be run again. */
+    void run() throws IOException {
         if (identity.get() == null) {
             stop.running(inventory.logs());
         } else {
@@ -69,7 +65,11 @@ final class DirectoryRecovery {
                 forgetVotes(path.resolve(HardStateJournal.FILE) + " is missing");
             }
         }
-        return HardStateJournal.open(files, path, flusher, identity.formatVersion(), stop.last(), this::forgetVotes);
+    }
+
+    /** Returns the terms and votes of the groups whose logs are here. Call it after {@link #run}. */
+    HardStateJournal openVotes() throws IOException {
+        return HardStateJournal.open(files, path, flusher, stop.last(), this::forgetVotes);
     }
 
     private void recover(MetaProperties owner) throws IOException {

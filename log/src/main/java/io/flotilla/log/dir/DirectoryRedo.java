@@ -11,7 +11,6 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.log.recovery.RedoReplay;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -83,6 +82,17 @@ final class DirectoryRedo {
 
     /** Begins the journal anew: nothing that was replayed will be again. */
     void begin(UUID id) throws IOException {
+        RedoJournal journal = startEmpty(id);
+        journal.setBytes(bytes, bytes);
+        flusher.use(journal);
+    }
+
+    /** Writes the files as {@link #begin} does, but leaves them closed. */
+    void reset(UUID id) throws IOException {
+        startEmpty(id).close();
+    }
+
+    private RedoJournal startEmpty(UUID id) throws IOException {
         RedoJournal journal = new RedoJournal(files, path, id, newestLap, nanoTime);
         try {
             journal.createMissingFiles();
@@ -90,8 +100,7 @@ final class DirectoryRedo {
             journal.close();
             throw e;
         }
-        journal.setBytes(bytes, bytes);
-        flusher.use(journal);
+        return journal;
     }
 
     /**
@@ -139,12 +148,11 @@ final class DirectoryRedo {
      *
      * @param isLow makes logs sync their own segments for now, so that the journal does not grow into the disk's reserve
      * @param spareBytes the free space above that reserve
-     * @param formatVersion the one that the directory has recorded
      */
-    void fit(boolean isLow, long spareBytes, int formatVersion) {
+    void fit(boolean isLow, long spareBytes) {
         if (flusher.redo() != null) {
             long min = isLow ? 0 : bytes;
-            boolean grows = !isLow && !isFixed && FormatGate.GROWING_REDO_JOURNAL.isOpenAt(formatVersion);
+            boolean grows = !isLow && !isFixed;
             flusher.redo().setBytes(min, grows ? Math.max(min, spareBytes / FREE_SPACE_SHARE) : min);
         }
     }

@@ -72,6 +72,7 @@ public final class LogDirectory implements DirectoryView {
     private final NewLogNames newNames;
     private final PacedRemovals removals;
     private final StrayLogs strays;
+    private final DirectoryMigration migration;
     private LogInventory inventory;
     private StopNote stop;
     private DirectoryCounter counter;
@@ -97,12 +98,12 @@ public final class LogDirectory implements DirectoryView {
         this.background = new BackgroundPace(nanoTime);
         this.redo = new DirectoryRedo(this.files, path, flusher, syncing, nanoTime);
         this.removals = new PacedRemovals(this.files, blocking);
-        this.open = new OpenLogs(
-                this.files, flusher, blocking, nanoTime, allocator, rules, removals, identity::formatVersion);
+        this.open = new OpenLogs(this.files, flusher, blocking, nanoTime, allocator, rules, removals);
         this.space = new SpaceWatch(this.files, path, flusher);
         this.names = new DirectorySync(this.files, path);
         this.newNames = new NewLogNames(names, flusher);
         this.strays = new StrayLogs(guard, path);
+        this.migration = new DirectoryMigration(this.files, path);
     }
 
     /**
@@ -154,7 +155,9 @@ public final class LogDirectory implements DirectoryView {
     private void recover(MetaProperties expected) throws IOException {
         boolean used = identity.check(expected);
         space.open();
-        new HiddenCopies(files, path).reconcile(used);
+        if (used) {
+            migration.adoptHiddenFiles();
+        }
         counter = new DirectoryCounter(files, path, () -> identity.get().directoryId());
         stop = new StopNote(files, path);
         inventory = new LogInventory(files, path, removals);
@@ -176,8 +179,14 @@ public final class LogDirectory implements DirectoryView {
 
     /** What takes room on the disk. Tried again until there is some. */
     private void begin(MetaProperties expected) throws IOException {
-        HardStateJournal opened =
-                new DirectoryRecovery(files, path, identity, flusher, redo, inventory, stop, open.rule()).run();
+        migration.deleteHiddenFiles();
+        DirectoryRecovery recovery =
+                new DirectoryRecovery(files, path, identity, flusher, redo, inventory, stop, open.rule());
+        recovery.run();
+        if (identity.get() != null) {
+            migration.raiseToFloor(identity, redo);
+        }
+        HardStateJournal opened = recovery.openVotes();
         // A directory that has its identity must have its journals.
         redo.begin(Objects.requireNonNullElse(identity.get(), expected).directoryId());
         identity.takeNew(expected);
@@ -225,12 +234,11 @@ public final class LogDirectory implements DirectoryView {
 
     /**
      * Records the cluster's format version, so that older releases refuse this directory. Never lowers it. Does nothing while the
-     * directory is still opening or joining its cluster, so call it periodically.
+     * directory is still opening, so call it periodically.
      */
     public void raiseFormat(int formatVersion) throws IOException {
         if (journal != null) {
             identity.raiseFormat(formatVersion);
-            journal.raiseFormat(identity.formatVersion());
         }
     }
 
@@ -345,7 +353,7 @@ public final class LogDirectory implements DirectoryView {
             begin(identity.get());
             LOG.info("Log directory {} has free space again: opening its replicas", path);
         }
-        redo.fit(space.isLow(), space.free() - minFreeBytes, identity.formatVersion());
+        redo.fit(space.isLow(), space.free() - minFreeBytes);
         stop.noteRecovered();
         removals.tick();
         strays.refresh();

@@ -55,7 +55,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +77,7 @@ final class OpenLogs {
     private volatile long recheckMs;
     private final ByteBufAllocator allocator;
     private final LogRules rules;
-    private final IntSupplier formatVersion;
+
     private final PacedRemovals removals;
     private final Map<String, PartitionLog> open = new ConcurrentSkipListMap<>();
     private final TailCache cache = new TailCache();
@@ -104,8 +103,7 @@ final class OpenLogs {
             LongSupplier nanoTime,
             ByteBufAllocator allocator,
             LogRules rules,
-            PacedRemovals removals,
-            IntSupplier formatVersion) {
+            PacedRemovals removals) {
         this.files = files;
         this.patched = new PatchedFiles(files);
         this.flusher = flusher;
@@ -116,7 +114,6 @@ final class OpenLogs {
         this.rules = rules;
         this.snapshots = new SnapshotSchedule(rules.replayScale());
         this.removals = removals;
-        this.formatVersion = formatVersion;
     }
 
     /** The files that these logs keep open for appends. */
@@ -252,8 +249,7 @@ final class OpenLogs {
                         nowMs,
                         lastStop,
                         request.losses(),
-                        rules,
-                        formatVersion.getAsInt()),
+                        rules),
                 journal);
     }
 
@@ -295,7 +291,7 @@ final class OpenLogs {
             flags.add(LogFlag.WRITE_CACHING);
         }
         createFiles(request.id(), journal, () -> {
-            request.files().buildEmpty(request.initialConfiguration(), flags, formatVersion.getAsInt());
+            request.files().buildEmpty(request.initialConfiguration(), flags);
             if (request.mode() == Mode.UNSYNCED) {
                 request.files().publishUnsynced();
             } else {
@@ -389,7 +385,6 @@ final class OpenLogs {
                 reads,
                 nanoTime,
                 () -> recheckMs,
-                formatVersion,
                 allocator,
                 cache,
                 rules,

@@ -80,7 +80,7 @@ public final class Verifier {
         boolean identified = files.exists(logDirectory.resolve(MetaProperties.FILE));
         commitMarks.clear();
         owner = Optional.empty();
-        stoppedCleanly = LastStop.read(files, logDirectory) == LastStop.CLEAN;
+        stoppedCleanly = LastStop.inspect(files, logDirectory) == LastStop.CLEAN;
         journal(logDirectory, partition);
         if (partition) {
             partition(directory);

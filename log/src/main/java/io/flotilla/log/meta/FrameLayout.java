@@ -1,12 +1,11 @@
 package io.flotilla.log.meta;
 
-import io.flotilla.wire.format.FormatGate;
 import org.jspecify.annotations.NullMarked;
 
 /** The two layouts of {@link JournalFrames}. All frames of a file have the same one. */
 @NullMarked
 enum FrameLayout {
-    /** A garbled frame can pass for a torn one: its count may grow, and its last sector may hold only zeros anyway. */
+    /** Only read, in directories from before format version 8. A garbled frame can pass for a torn one: its count may grow, and its last sector may hold only zeros anyway. */
     PLAIN(0x464C4A31, 20),
     /**
      * The header has a CRC, and a filler pads the frame to a multiple of 8 bytes. So each sector holds at least 4 bytes of the frame that
@@ -25,10 +24,6 @@ enum FrameLayout {
     FrameLayout(int magic, int headerBytes) {
         this.magic = magic;
         this.headerBytes = headerBytes;
-    }
-
-    static FrameLayout forFormat(int formatVersion) {
-        return FormatGate.CHECKED_VOTE_FRAMES.isOpenAt(formatVersion) ? CHECKED : PLAIN;
     }
 
     /** The bytes of one frame. */

@@ -71,17 +71,10 @@ public final class HardStateJournal extends FlushTarget {
     /** Held while the file is written: by a round, or by who cannot wait for one. */
     private final Lock writing;
 
-    /** The layout that the directory's format version asks for. */
-    private volatile FrameLayout targetLayout;
-
-    /** The stop's seal may cover the file now, so it must not be rewritten. */
-    private volatile boolean closed;
-
     // Guarded by the lock.
     /** Null if the file must be rewritten before anything is appended. */
     private FileHandle handle;
 
-    private FrameLayout layout;
     private long size;
     private long synced;
 
@@ -107,20 +100,14 @@ public final class HardStateJournal extends FlushTarget {
     /**
      * Opens a directory's journal, creating it when absent. A damaged one is kept under another name. Blocks.
      *
-     * @param formatVersion the newest format that the directory's files may have
      * @param lastStop how the process that had it open last ended
      */
     public static HardStateJournal open(
-            FileSystem files,
-            Path directory,
-            Flusher flusher,
-            int formatVersion,
-            LastStop lastStop,
-            DamageListener listener)
+            FileSystem files, Path directory, Flusher flusher, LastStop lastStop, DamageListener listener)
             throws IOException {
         Path file = directory.resolve(FILE);
         HardStateJournal journal = new HardStateJournal(files, file, flusher);
-        journal.targetLayout = FrameLayout.forFormat(formatVersion);
+
         if (files.exists(file)) {
             journal.replay(lastStop, listener);
         } else {
@@ -158,17 +145,6 @@ public final class HardStateJournal extends FlushTarget {
 
     private Path damagedName(int number) {
         return file.resolveSibling(FILE + "." + number + DAMAGED);
-    }
-
-    /**
-     * Has the file rewritten soon if this format version has another layout. The directory must have recorded the version durably, so
-     * that older releases refuse it. Does not block.
-     */
-    public void raiseFormat(int formatVersion) {
-        if (targetLayout != FrameLayout.forFormat(formatVersion)) {
-            targetLayout = FrameLayout.forFormat(formatVersion);
-            flusher.markDirty(this);
-        }
     }
 
     /** What was last saved for a group, or {@link HardState#NONE}. */
@@ -308,7 +284,7 @@ public final class HardStateJournal extends FlushTarget {
         try {
             write(groups, sync);
             if (close) {
-                closed = true;
+
                 handle.close();
             }
         } catch (IOException | RuntimeException e) {
@@ -348,10 +324,10 @@ public final class HardStateJournal extends FlushTarget {
     }
 
     private void append(Set<GroupId> groups, boolean sync) throws IOException {
-        if (handle == null || layout != targetLayout && !closed) {
+        if (handle == null) {
             rewrite();
         } else if (!groups.isEmpty()) {
-            ByteBuffer frames = JournalFrames.encode(layout, groups, states::get, synced);
+            ByteBuffer frames = JournalFrames.encode(groups, states::get, synced);
             int bytes = frames.remaining();
             handle.write(new ByteBuffer[] {frames}, 1, size);
             size += bytes;
@@ -361,16 +337,15 @@ public final class HardStateJournal extends FlushTarget {
             flusher.synced(size - synced);
             synced = size;
         }
-        if (size > REWRITE_FROM_BYTES
-                && size > REWRITE_AT_GARBAGE_FACTOR * JournalFrames.sizeOf(layout, states.size())) {
+        if (size > REWRITE_FROM_BYTES && size > REWRITE_AT_GARBAGE_FACTOR * JournalFrames.sizeOf(states.size())) {
             rewrite();
         }
     }
 
     /** If a shortage interrupts it, the next flush does it again, whichever file has the name by then. */
     private void rewrite() throws IOException {
-        FrameLayout next = targetLayout;
-        ByteBuffer frames = JournalFrames.encodeFile(next, states.keySet(), states::get);
+
+        ByteBuffer frames = JournalFrames.encodeFile(states.keySet(), states::get);
         int bytes = frames.remaining();
         if (handle != null) {
             // Of a file that is about to lose its name: what is written there from now on would not be found again.
@@ -379,7 +354,7 @@ public final class HardStateJournal extends FlushTarget {
         }
         SmallFiles.replace(files, file, frames);
         handle = files.open(file, FileSystem.Access.WRITE);
-        layout = next;
+
         size = bytes;
         synced = bytes;
     }

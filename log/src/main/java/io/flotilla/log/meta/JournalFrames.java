@@ -34,6 +34,7 @@ import java.util.zip.CRC32C;
  * flipped bit. A crash leaves only the beginning of a frame or, after a power loss, sectors of zeros in it.
  */
 final class JournalFrames {
+    private static final FrameLayout WRITTEN = FrameLayout.CHECKED;
     private static final int MAGIC = FrameLayout.PLAIN.magic;
     private static final int CHECKED_FROM = 8;
     private static final int COUNT = 16;
@@ -54,16 +55,16 @@ final class JournalFrames {
     private JournalFrames() {}
 
     /** Bytes that frames of this many groups take. */
-    static long sizeOf(FrameLayout layout, int groups) {
+    static long sizeOf(int groups) {
         int rest = groups % MOST_GROUPS;
-        return (long) layout.length(MOST_GROUPS) * (groups / MOST_GROUPS) + (rest == 0 ? 0 : layout.length(rest));
+        return (long) WRITTEN.length(MOST_GROUPS) * (groups / MOST_GROUPS) + (rest == 0 ? 0 : WRITTEN.length(rest));
     }
 
     /** Encodes a whole file, which is to have been synced before it gets its name: each frame says so of all. */
-    static ByteBuffer encodeFile(FrameLayout layout, Collection<GroupId> groups, Function<GroupId, GroupState> states) {
+    static ByteBuffer encodeFile(Collection<GroupId> groups, Function<GroupId, GroupState> states) {
         List<GroupId> all = List.copyOf(groups);
         List<GroupId> some = all.isEmpty() ? List.of(NO_GROUP) : all;
-        return encode(layout, some, states, sizeOf(layout, some.size()));
+        return encode(some, states, sizeOf(some.size()));
     }
 
     /**
@@ -72,21 +73,18 @@ final class JournalFrames {
      * @param states the state of a group, or null to have it forgotten
      * @param synced bytes of the file synced so far
      */
-    static ByteBuffer encode(
-            FrameLayout layout, Collection<GroupId> groups, Function<GroupId, GroupState> states, long synced) {
+    static ByteBuffer encode(Collection<GroupId> groups, Function<GroupId, GroupState> states, long synced) {
         GroupId[] all = groups.toArray(new GroupId[0]);
-        ByteBuffer out = ByteBuffer.allocate((int) sizeOf(layout, all.length));
+        ByteBuffer out = ByteBuffer.allocate((int) sizeOf(all.length));
         for (int from = 0; from < all.length; from += MOST_GROUPS) {
             int count = Math.min(MOST_GROUPS, all.length - from);
             int start = out.position();
-            out.putInt(layout.magic).putInt(0).putLong(synced).putInt(count);
-            if (layout == FrameLayout.CHECKED) {
-                out.putInt(crc(out.array(), start + CHECKED_FROM, start + HEADER_CRC));
-            }
+            out.putInt(WRITTEN.magic).putInt(0).putLong(synced).putInt(count);
+            out.putInt(crc(out.array(), start + CHECKED_FROM, start + HEADER_CRC));
             for (int i = from; i < from + count; i++) {
                 encode(out, all[i], states.apply(all[i]));
             }
-            while (out.position() < start + layout.length(count)) {
+            while (out.position() < start + WRITTEN.length(count)) {
                 out.put(FrameLayout.FILLER);
             }
             out.putInt(start + Integer.BYTES, crc(out.array(), start + CHECKED_FROM, out.position()));

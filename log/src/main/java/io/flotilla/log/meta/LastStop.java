@@ -26,7 +26,7 @@ public enum LastStop {
     /** A write or sync failed: pages can be read that are not on the disk (Rebello et al., ATC 2020), or were lost. */
     DISK_FAILED;
 
-    /** Every text of a release that writes both names of a {@link StateFile} has this mark, in a place that older releases ignore. */
+    /** Tells a text from one of a release that wrote only hidden files. The previous release needs it, because it copies the text to the hidden name. */
     public static final String MARK = "+visible";
 
     private static final String RUNNING = "RUNNING" + MARK;
@@ -38,9 +38,20 @@ public enum LastStop {
 
     /** How the last process that had a directory open ended. */
     public static LastStop read(FileSystem files, Path directory) throws IOException {
+        return parse(files, StateFile.LAST_STOP.visible(directory));
+    }
+
+    /** Like {@link #read}, for a directory that this release may not have opened yet. */
+    public static LastStop inspect(FileSystem files, Path directory) throws IOException {
+        return isHiddenOnly(files, directory)
+                ? parse(files, StateFile.LAST_STOP.hidden(directory))
+                : read(files, directory);
+    }
+
+    private static LastStop parse(FileSystem files, Path file) throws IOException {
         String[] words;
         try {
-            words = text(files, directory).split(" ", -1);
+            words = SmallFiles.readText(files, file).split(" ", -1);
         } catch (NoSuchFileException e) {
             return POWER_LOST;
         }
@@ -61,10 +72,6 @@ public enum LastStop {
         return files.exists(hidden) && !SmallFiles.readText(files, hidden).contains(MARK);
     }
 
-    private static String text(FileSystem files, Path directory) throws IOException {
-        return SmallFiles.readText(files, StateFile.LAST_STOP.source(files, directory));
-    }
-
     /**
      * Notes that a process has the directory open: durably, for "clean" must not come back.
      *
@@ -81,7 +88,8 @@ public enum LastStop {
 
     /** Returns the text that {@link #clean} stored, or an empty one if the file says something else by now. The file must exist. */
     public static String seal(FileSystem files, Path directory) throws IOException {
-        String[] words = text(files, directory).split(" ", 2);
+        String[] words = SmallFiles.readText(files, StateFile.LAST_STOP.visible(directory))
+                .split(" ", 2);
         return words.length == 2 && words[0].equals(CLEAN.name()) ? words[1] : "";
     }
 
@@ -91,11 +99,9 @@ public enum LastStop {
      * process is killed, the file says one or the other.
      */
     public static void failed(FileSystem files, Path directory) throws IOException {
-        for (Path copy : StateFile.LAST_STOP.copies(directory)) {
-            try (FileHandle handle = files.open(copy, FileSystem.Access.WRITE)) {
-                ByteBuffer words = ByteBuffer.wrap((DISK_FAILED + " " + MARK).getBytes(StandardCharsets.UTF_8));
-                handle.write(new ByteBuffer[] {words}, 1, 0);
-            }
+        try (FileHandle handle = files.open(StateFile.LAST_STOP.visible(directory), FileSystem.Access.WRITE)) {
+            ByteBuffer words = ByteBuffer.wrap((DISK_FAILED + " " + MARK).getBytes(StandardCharsets.UTF_8));
+            handle.write(new ByteBuffer[] {words}, 1, 0);
         }
     }
 }

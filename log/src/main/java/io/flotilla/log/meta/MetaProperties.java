@@ -3,6 +3,7 @@ package io.flotilla.log.meta;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.model.LogDirectoryException;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,7 +27,7 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
      * The first release knows no format versions. It stops only at a {@code version=} other than 1, and prints the value. Kafka's
      * tools need version 1, take the last value, and also accept a colon.
      */
-    private static final String LATER_VERSION = """
+    private static final String VERSION_LINES = """
             version=%d (Flotilla's format version; older releases cannot open this directory)
             # For Kafka's tools:
             version:1
@@ -36,9 +37,9 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
         this(clusterId, nodeId, directoryId, formatVersion, null);
     }
 
-    /** The identity of a directory of format version 1. */
+    /** The identity of a new directory, which starts at the floor. */
     public MetaProperties(String clusterId, int nodeId, UUID directoryId) {
-        this(clusterId, nodeId, directoryId, 1);
+        this(clusterId, nodeId, directoryId, FormatGate.FLOOR);
     }
 
     /**
@@ -80,7 +81,7 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
 
     /** Writes the file durably. */
     public void write(FileSystem files, Path directory) throws IOException {
-        String text = (formatVersion == 1 ? "version=1\n" : LATER_VERSION.formatted(formatVersion))
+        String text = VERSION_LINES.formatted(formatVersion)
                 + "node.id=%d\ndirectory.id=%s\n".formatted(nodeId, Ids.format(directoryId))
                 + (clusterId == null ? "" : "cluster.id=" + clusterId + "\n")
                 + (foundingId == null ? "" : "founding.id=" + foundingId + "\n");

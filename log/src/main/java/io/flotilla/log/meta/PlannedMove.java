@@ -33,7 +33,7 @@ public record PlannedMove(UUID topicId, int partition, UUID directoryId) {
      * @throws IOException also when it is not understood
      */
     public static List<PlannedMove> read(FileSystem files, Path directory) throws IOException {
-        Path file = StateFile.MOVES.source(files, directory);
+        Path file = StateFile.MOVES.visible(directory);
         if (!files.exists(file)) {
             return List.of();
         }

@@ -19,7 +19,7 @@ public final class Registration {
      * @throws IOException also when it is not understood
      */
     public static OptionalLong read(FileSystem files, Path directory) throws IOException {
-        Path file = StateFile.REGISTERED.source(files, directory);
+        Path file = StateFile.REGISTERED.visible(directory);
         if (!files.exists(file)) {
             return OptionalLong.empty();
         }

@@ -4,12 +4,11 @@ import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The small files that describe a whole log directory. Each has a visible name, because {@code cp old/*} and {@code rm old/*} skip hidden
- * files. Releases up to 0.5.0 know only the same name with a leading dot, so every write goes to both. The methods block.
+ * files. Releases up to 0.5.0 wrote the same name with a leading dot, and those up to 0.8.0 both. Opening a directory migrates them.
  */
 @NullMarked
 public enum StateFile {
@@ -33,20 +32,8 @@ public enum StateFile {
         return directory.resolve("." + fileName);
     }
 
-    /** Both names, in the order of writing. */
-    public List<Path> copies(Path directory) {
-        return List.of(visible(directory), hidden(directory));
-    }
-
-    /** The file to read, which may be missing. It is hidden only if no release after 0.5.0 has opened the directory. */
-    public Path source(FileSystem files, Path directory) throws IOException {
-        return files.exists(visible(directory)) ? visible(directory) : hidden(directory);
-    }
-
-    /** Replaces both copies durably. */
+    /** Replaces the file durably. Blocks. */
     void replace(FileSystem files, Path directory, String text) throws IOException {
-        for (Path copy : copies(directory)) {
-            SmallFiles.replace(files, copy, text);
-        }
+        SmallFiles.replace(files, visible(directory), text);
     }
 }

@@ -13,7 +13,6 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -27,18 +26,17 @@ final class AbortRecovery {
     private final FileSystem files;
     private final Path directory;
     private final Set<Long> written = new HashSet<>();
-    private boolean mayWrite;
+    private boolean hasSpace = true;
 
-    AbortRecovery(FileSystem files, Path directory, int formatVersion) {
+    AbortRecovery(FileSystem files, Path directory) {
         this.files = files;
         this.directory = directory;
-        this.mayWrite = FormatGate.ABORT_INDEX_FILES.isOpenAt(formatVersion);
     }
 
     /** Whether a replay should pause for {@link #write}. One segment can hold more aborted transactions than the heap. */
     boolean isDue(LogState state) {
         AbortIndex index = state.transactions().aborted();
-        return mayWrite
+        return hasSpace
                 && index.recent().size() >= AbortIndex.MAX_APPEND
                 && index.recent().get(AbortIndex.MAX_APPEND - 1).markerOffset() < state.highWatermark();
     }
@@ -52,7 +50,7 @@ final class AbortRecovery {
                 state.needsSnapshot();
             }
         } catch (ShortageException e) {
-            mayWrite = false;
+            hasSpace = false;
         }
     }
 

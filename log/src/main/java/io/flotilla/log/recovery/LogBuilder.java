@@ -8,7 +8,6 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.RollRule;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.snapshot.Snapshot;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -52,7 +51,7 @@ public final class LogBuilder implements Closeable {
         this.state = new LogState(first);
         this.directory = logFiles.beginCreate(first.endOffset(), Set.of());
         this.indexes = new IndexRecovery(files, directory, config.indexIntervalBytes());
-        this.aborts = new AbortRecovery(files, directory, FormatGate.ABORT_INDEX_FILES.since());
+        this.aborts = new AbortRecovery(files, directory);
         this.file = openActive();
     }
 

@@ -84,7 +84,6 @@ public final class Recovery {
      * @param nowMs the present time
      * @param lastStop how the directory was last closed
      * @param losses whether what cannot be trusted may be cut; once that is accepted, nothing counts as committed
-     * @param formatVersion the newest format that files may be written in
      */
     public Recovery(
             FileSystem files,
@@ -95,8 +94,7 @@ public final class Recovery {
             long nowMs,
             LastStop lastStop,
             Losses losses,
-            KeepOrAbstain rule,
-            int formatVersion) {
+            KeepOrAbstain rule) {
         this.files = files;
         this.logFiles = logFiles;
         this.directory = logFiles.directory();
@@ -107,7 +105,7 @@ public final class Recovery {
         this.lastStop = lastStop;
         this.losses = losses;
         this.rule = rule;
-        this.aborts = new AbortRecovery(files, directory, formatVersion);
+        this.aborts = new AbortRecovery(files, directory);
         this.indexes = new IndexRecovery(files, directory, config.indexIntervalBytes());
     }
 

@@ -41,13 +41,13 @@ public final class SnapshotRebuild {
     private final IndexRecovery indexes;
 
     /** The log must be closed and must not be tiered, because its segments do not list its objects. */
-    public SnapshotRebuild(FileSystem files, LogFiles logFiles, LogConfig config, long nowMs, int formatVersion) {
+    public SnapshotRebuild(FileSystem files, LogFiles logFiles, LogConfig config, long nowMs) {
         this.files = new PatchedFiles(files);
         this.logFiles = logFiles;
         this.directory = logFiles.directory();
         this.config = config;
         this.nowMs = nowMs;
-        this.aborts = new AbortRecovery(this.files, directory, formatVersion);
+        this.aborts = new AbortRecovery(this.files, directory);
         this.indexes = new IndexRecovery(this.files, directory, config.indexIntervalBytes());
     }
 

@@ -10,7 +10,6 @@ import io.flotilla.log.meta.Ids;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.PurgeMarks;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -230,18 +229,10 @@ public final class LogFiles {
         finishCreate(snapshotIndex, snapshot);
     }
 
-    /**
-     * Builds an empty log under a temporary name, for {@link #publish} or {@link #publishUnsynced}.
-     *
-     * @param formatVersion the newest format that files may be written in
-     */
-    public void buildEmpty(byte[] configuration, Set<LogFlag> flags, int formatVersion) throws IOException {
+    /** Builds an empty log under a temporary name, for {@link #publish} or {@link #publishUnsynced}. */
+    public void buildEmpty(byte[] configuration, Set<LogFlag> flags) throws IOException {
         Path built = beginCreate(0, flags);
-        if (FormatGate.PARTITION_METADATA_CONFIGURATION.isOpenAt(formatVersion)) {
-            new PartitionMetadata(id, configuration).write(files, built);
-        } else {
-            writeWithSnapshot(built, 0, Snapshots.empty(configuration).encode());
-        }
+        new PartitionMetadata(id, configuration).write(files, built);
         files.syncDirectory(built);
     }
 

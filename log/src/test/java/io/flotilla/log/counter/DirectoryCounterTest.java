@@ -167,7 +167,7 @@ class DirectoryCounterTest {
     void aFullDiskStopsOnlyTheFirstWriteOfARun() throws IOException {
         restart();
         advance();
-        disk.setCapacity(2L * SmallFiles.read(disk, FILE).length);
+        disk.setCapacity(SmallFiles.read(disk, FILE).length);
         DirectoryStamp newest = advance();
 
         assertThat(restart().lacks(newest)).isFalse();

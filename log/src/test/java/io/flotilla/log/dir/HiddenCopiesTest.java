@@ -40,6 +40,7 @@ class HiddenCopiesTest {
     @ValueSource(booleans = {true, false})
     void theVisibleFilesAreEnough(boolean stopsCleanly) throws IOException {
         Run last = run(1, stopsCleanly);
+        copyToHiddenNames();
         delete(HIDDEN);
 
         assertOpensAs(last);
@@ -50,6 +51,7 @@ class HiddenCopiesTest {
     void newerLeftoversNeitherContradictARestoreNorHideIt(boolean stopsCleanly) throws IOException {
         Run archived = run(1, stopsCleanly);
         Run later = run(2, true);
+        copyToHiddenNames();
         restore(archived, HIDDEN.negate());
 
         assertOpensAs(archived);
@@ -69,6 +71,7 @@ class HiddenCopiesTest {
     void anOlderReleasesArchiveIsNotJudgedByLeftovers() throws IOException {
         Run archived = runOlderRelease(1);
         Run later = run(2, true);
+        copyToHiddenNames();
         restore(archived, HIDDEN.negate());
 
         assertThat(fixture.open().flags().isForgetful()).isFalse();
@@ -87,15 +90,27 @@ class HiddenCopiesTest {
     }
 
     @Test
-    void anOlderReleaseFindsEverythingUnderTheHiddenNames() throws IOException {
-        run(1, true);
-        delete(HIDDEN);
-        fixture.open();
-        fixture.kill();
+    void theCopiesOfThePreviousReleaseAreDeleted() throws IOException {
+        Run last = run(1, true);
+        copyToHiddenNames();
 
+        assertOpensAs(last);
+        fixture.close();
         for (StateFile file : StateFile.values()) {
-            assertThat(SmallFiles.read(disk, file.hidden(ROOT))).isEqualTo(SmallFiles.read(disk, file.visible(ROOT)));
+            assertThat(disk.exists(file.hidden(ROOT))).isFalse();
         }
+    }
+
+    /** It copies the text to the hidden name, where one without the mark would pass for that of an even older release. */
+    @Test
+    void thePreviousReleaseFindsTheMarkInEveryText() throws IOException {
+        Path file = StateFile.LAST_STOP.visible(ROOT);
+        fixture.open();
+        assertThat(SmallFiles.readText(disk, file)).contains(LastStop.MARK);
+        fixture.close();
+        assertThat(SmallFiles.readText(disk, file)).contains(LastStop.MARK);
+        LastStop.failed(disk, ROOT);
+        assertThat(SmallFiles.readText(disk, file)).contains(LastStop.MARK);
     }
 
     @Test
@@ -112,7 +127,7 @@ class HiddenCopiesTest {
                 }
             });
             try {
-                new HiddenCopies(disk, ROOT).reconcile(true);
+                new DirectoryMigration(disk, ROOT).adoptHiddenFiles();
             } catch (IOException e) {
                 assertThat(e).hasMessage("no power");
             }
@@ -128,7 +143,7 @@ class HiddenCopiesTest {
     void anUpgradeNeedsNoFreeSpace() throws IOException {
         Run old = runOlderRelease(1);
         disk.setCapacity(0);
-        new HiddenCopies(disk, ROOT).reconcile(true);
+        new DirectoryMigration(disk, ROOT).adoptHiddenFiles();
         disk.setCapacity(Long.MAX_VALUE);
 
         assertOpensAs(old);
@@ -149,7 +164,7 @@ class HiddenCopiesTest {
         run(1, true);
         Run downgraded = runOlderRelease(2);
         disk.setCapacity(0);
-        new HiddenCopies(disk, ROOT).reconcile(true);
+        new DirectoryMigration(disk, ROOT).adoptHiddenFiles();
         disk.powerLoss(Seeds.nothingKept());
 
         assertThat(new DirectoryCounter(disk, ROOT, LogFixture.IDENTITY::directoryId).lacks(downgraded.stamp))
@@ -178,12 +193,20 @@ class HiddenCopiesTest {
     private Run runOlderRelease(int number) throws IOException {
         Run before = new Run(0, null, disk.copy());
         DirectoryStamp stamp = run(number, true).stamp;
+        copyToHiddenNames();
         restore(before, file -> List.of(StateFile.values()).stream()
                 .anyMatch(state -> file.equals(state.visible(ROOT))));
         String seal = StopSeal.of(disk, ROOT, List.of());
         String lines = seal.substring(seal.indexOf('\n') + 1).replace(LastStop.MARK + "\n", "");
         SmallFiles.replace(disk, StateFile.LAST_STOP.hidden(ROOT), "CLEAN " + StopSeal.withChecksum(lines));
         return new Run(number, stamp, disk.copy());
+    }
+
+    /** As releases 0.6.0 to 0.8.0 do with each write. */
+    private void copyToHiddenNames() throws IOException {
+        for (StateFile file : StateFile.values()) {
+            SmallFiles.replace(disk, file.hidden(ROOT), ByteBuffer.wrap(SmallFiles.read(disk, file.visible(ROOT))));
+        }
     }
 
     private static List<PlannedMove> moves(int number) {

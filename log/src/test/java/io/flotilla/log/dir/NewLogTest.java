@@ -24,21 +24,18 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files of a new log in each format version, and what crashes and lost files do to it. */
+/** The files of a new log, and what crashes and lost files do to it. */
 class NewLogTest {
     /** Differs from the configuration that the fixture offers when it reopens the log. */
     private static final byte[] MEMBERS = {1, 2, 3};
 
     private LogFixture fixture;
 
-    private void openDirectory(int formatVersion) throws IOException {
+    private void openDirectory() throws IOException {
         fixture = new LogFixture();
         fixture.hasPeers = true;
         fixture.directory = LogDirectory.open(fixture.disk, ROOT, LogFixture.IDENTITY, fixture.tasks.background);
-        fixture.directory.raiseFormat(formatVersion);
     }
 
     private CompletableFuture<Void> create() throws IOException {
@@ -56,25 +53,13 @@ class NewLogTest {
     }
 
     @Test
-    void format4KeepsTheFilesThatItsBrokersRead() throws IOException {
-        openDirectory(4);
-        createAndVote();
-
-        assertThat(fixture.disk.exists(SegmentFiles.snapshot(fixture.path(), 0)))
-                .isTrue();
-        assertThat(SmallFiles.readText(fixture.disk, fixture.path().resolve(PartitionMetadata.FILE)))
-                .matches("version: 0\ntopic_id: AAAAAAAAAAcAAAAAAAAACA\ntopic: topic\nid_crc: \\w{8}\npartition: 0\n");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void aPowerLossAtAnyStepLeavesTheWholeLogOrNoTraceOfIt(int formatVersion) throws IOException {
-        Random random = new Random(formatVersion);
+    void aPowerLossAtAnyStepLeavesTheWholeLogOrNoTraceOfIt() throws IOException {
+        Random random = new Random(5);
         boolean hasVoted = false;
         for (int changes = 0; !hasVoted; changes++) {
             assertThat(changes).isLessThan(30);
             for (int outcome = 0; outcome < 10; outcome++) {
-                openDirectory(formatVersion);
+                openDirectory();
                 failAfter(changes);
                 hasVoted = catchThrowable(this::createAndVote) == null;
                 fixture.kill();
@@ -102,7 +87,7 @@ class NewLogTest {
 
     @Test
     void aNameThatComesDuringASyncWaitsForTheNext() throws IOException {
-        openDirectory(5);
+        openDirectory();
         CompletableFuture<Void> first = create();
         List<CompletableFuture<Void>> late = new ArrayList<>();
         fixture.disk.setFaults((operation, path) -> {
@@ -119,10 +104,9 @@ class NewLogTest {
         assertThat(late.get(0)).isCompleted();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void aLostSegmentNeedsARepair(int formatVersion) throws IOException {
-        openDirectory(formatVersion);
+    @Test
+    void aLostSegmentNeedsARepair() throws IOException {
+        openDirectory();
         createAndVote();
         fixture.kill();
         fixture.disk.delete(SegmentFiles.log(fixture.path(), 0));
@@ -134,7 +118,7 @@ class NewLogTest {
 
     @Test
     void aLostPartitionMetadataCountsAsLostState() throws IOException {
-        openDirectory(5);
+        openDirectory();
         createAndVote();
         fixture.kill();
         fixture.disk.delete(fixture.path().resolve(PartitionMetadata.FILE));
@@ -144,7 +128,7 @@ class NewLogTest {
 
     @Test
     void noFlippedBitOrTruncationChangesTheConfigurationUnnoticed() throws IOException {
-        openDirectory(5);
+        openDirectory();
         createAndVote();
         Path file = fixture.path().resolve(PartitionMetadata.FILE);
         byte[] intact = SmallFiles.read(fixture.disk, file);

@@ -2,19 +2,15 @@ package io.flotilla.log.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.LogFixture;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.Seeds;
 import io.flotilla.log.Tasks;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
-import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.model.GroupId;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -27,9 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** From format version 8, the vote journal tells every garbled frame from a torn one. */
+/** The vote journal tells every garbled frame from a torn one. */
 class CheckedFramesTest {
-    private static final int FORMAT = FormatGate.CHECKED_VOTE_FRAMES.since();
     private static final Path DIRECTORY = Path.of("/d");
     private static final Path FILE = DIRECTORY.resolve(HardStateJournal.FILE);
     private static final int SECTOR = 512;
@@ -48,14 +43,14 @@ class CheckedFramesTest {
         final HardStateJournal journal;
         boolean isCorrupt;
 
-        Life(MemoryFileSystem disk, int format, LastStop stop) throws IOException {
+        Life(MemoryFileSystem disk, LastStop stop) throws IOException {
             this.disk = disk;
             SmallFiles.createDirectories(disk, DIRECTORY);
-            journal = HardStateJournal.open(disk, DIRECTORY, flusher, format, stop, what -> isCorrupt = true);
+            journal = HardStateJournal.open(disk, DIRECTORY, flusher, stop, what -> isCorrupt = true);
         }
 
-        Life(int format) throws IOException {
-            this(new MemoryFileSystem(), format, LastStop.CLEAN);
+        Life() throws IOException {
+            this(new MemoryFileSystem(), LastStop.CLEAN);
         }
 
         /** Saves in one frame, and returns whether that succeeded. */
@@ -70,17 +65,13 @@ class CheckedFramesTest {
         byte[] content() throws IOException {
             return SmallFiles.read(disk, FILE);
         }
-
-        String magic() throws IOException {
-            return new String(content(), 0, Integer.BYTES, StandardCharsets.US_ASCII);
-        }
     }
 
     /** A journal whose last frame begins at {@code start} and holds the votes {@link #LAST}. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Written(byte[] content, int start) {
         static Written after(int frames, int groups) throws IOException {
-            Life life = new Life(FORMAT);
+            Life life = new Life();
             for (int i = 0; i < frames; i++) {
                 life.save(1, EARLIER);
             }
@@ -98,7 +89,7 @@ class CheckedFramesTest {
         MemoryFileSystem disk = new MemoryFileSystem();
         SmallFiles.createDirectories(disk, DIRECTORY);
         SmallFiles.write(disk, FILE, ByteBuffer.wrap(content));
-        return new Life(disk, FORMAT, stop);
+        return new Life(disk, stop);
     }
 
     /** A power loss excuses the most. */
@@ -196,91 +187,5 @@ class CheckedFramesTest {
                 restart(Written.after(1, 5_000).content, LastStop.KILLED).content(), LastStop.CLEAN);
         assertThat(next.isCorrupt).isFalse();
         assertThat(next.journal.load(group(4_999))).isEqualTo(LAST);
-    }
-
-    @Test
-    void theLayoutWaitsForItsFormatVersionAndThenForNoVote() throws IOException {
-        Life life = new Life(FORMAT - 1);
-        life.journal.raiseFormat(FORMAT - 1);
-        life.save(3, EARLIER);
-        assertThat(life.magic()).isEqualTo("FLJ1");
-        assertThat(restart(life.content(), LastStop.CLEAN).journal.load(group(2)))
-                .isEqualTo(EARLIER);
-
-        life.journal.raiseFormat(FORMAT);
-        life.tasks.runAll();
-        assertThat(life.magic()).isEqualTo("FLJ2");
-    }
-
-    @Test
-    void aDirectorySwitchesWithItsFormatVersionAndStaysThere() throws IOException {
-        LogFixture fixture = new LogFixture();
-        Path file = LogFixture.ROOT.resolve(HardStateJournal.FILE);
-        fixture.open();
-        fixture.directory.raiseFormat(FORMAT - 1);
-        fixture.closeAndReopen();
-        assertThat(SmallFiles.read(fixture.disk, file)).startsWith('F', 'L', 'J', '1');
-
-        fixture.directory.raiseFormat(FORMAT);
-        fixture.tasks.runAll();
-        assertThat(SmallFiles.read(fixture.disk, file)).startsWith('F', 'L', 'J', '2');
-        assertThat(fixture.closeAndReopen().flags().isForgetful()).isFalse();
-        assertThat(SmallFiles.read(fixture.disk, file)).startsWith('F', 'L', 'J', '2');
-        fixture.close();
-    }
-
-    @Test
-    void aClosedJournalKeepsItsBytes() throws IOException {
-        Life life = new Life(FORMAT - 1);
-        CompletableFuture<Void> closed = life.journal.close();
-        life.tasks.runAll();
-        assertThat(closed).isCompleted();
-        life.journal.raiseFormat(FORMAT);
-        life.tasks.runAll();
-        assertThat(life.magic()).isEqualTo("FLJ1");
-    }
-
-    @Test
-    void aCrashAtAnyPointOfTheSwitchLosesNoVote() throws IOException {
-        boolean isFinished = false;
-        for (int changes = 0; !isFinished; changes++) {
-            assertThat(changes).isLessThan(50);
-            for (int seed = 0; seed < 20; seed++) {
-                Life life = new Life(FORMAT - 1);
-                life.save(20, EARLIER);
-                int[] left = {changes};
-                life.disk.setFaults((operation, path) -> {
-                    if (operation.isChange() && left[0]-- <= 0) {
-                        throw new IOException("crashed");
-                    }
-                });
-                life.journal.raiseFormat(FORMAT);
-                boolean isSaved = life.save(1, LAST);
-                isFinished = life.save(2, LAST);
-                life.disk.setFaults(Faults.none());
-                life.disk.powerLoss(Seeds.random(seed));
-
-                Life next = new Life(life.disk, FORMAT, LastStop.POWER_LOST);
-                assertThat(next.isCorrupt).isFalse();
-                assertThat(next.journal.load(group(0))).isIn(LAST, isSaved ? LAST : EARLIER);
-                assertThat(next.journal.load(group(1))).isIn(LAST, isFinished ? LAST : EARLIER);
-                assertThat(next.journal.load(group(19))).isEqualTo(EARLIER);
-            }
-        }
-    }
-
-    @Test
-    void aSwitchThatCannotOpenItsFileFinishesLater() throws IOException {
-        Life life = new Life(FORMAT - 1);
-        life.save(2, EARLIER);
-        life.disk.setFaults(Faults.openingAtMost(0));
-        life.journal.raiseFormat(FORMAT);
-        life.tasks.runAll();
-        life.disk.setFaults(Faults.none());
-        life.flusher.resume();
-        assertThat(life.save(1, LAST)).isTrue();
-        assertThat(life.magic()).isEqualTo("FLJ2");
-        assertThat(restart(life.content(), LastStop.KILLED).journal.load(group(1)))
-                .isEqualTo(EARLIER);
     }
 }

@@ -15,7 +15,6 @@ import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.model.LogFailedException;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -49,10 +48,9 @@ class HardStateJournalTest {
 
     private void open() throws IOException {
         flusher = new Flusher(DIRECTORY, tasks.background, 4, () -> 0, LogRules.LOG, failure -> {});
-        journal = HardStateJournal.open(
-                disk, DIRECTORY, flusher, FormatGate.CHECKED_VOTE_FRAMES.since() - 1, lastStop, damage -> {
-                    heard = damage;
-                });
+        journal = HardStateJournal.open(disk, DIRECTORY, flusher, lastStop, damage -> {
+            heard = damage;
+        });
     }
 
     private void reopen() throws IOException {
@@ -323,66 +321,6 @@ class HardStateJournalTest {
         lastStop = LastStop.KILLED;
         reopen();
         assertThat(heard).contains("corrupt at byte");
-    }
-
-    @Test
-    void aGarbledCountIsNoInterruptedWrite() throws IOException {
-        byte[] content = endWithAFrameWhoseCountCrossesASector();
-        Random random = new Random(1);
-        for (int at = 512; at < content.length; at++) {
-            content[at] = (byte) random.nextInt();
-        }
-        content[512] = 100;
-        SmallFiles.replace(disk, FILE, ByteBuffer.wrap(content));
-
-        reopen();
-        assertThat(heard).contains("corrupt at byte 493");
-    }
-
-    @Test
-    void aFrameOfManyGroupsMayBeInterruptedAnywhere() throws IOException {
-        byte[] content = endWithAFrameWhoseCountCrossesASector();
-        for (int cut = 493; cut < content.length; cut++) {
-            SmallFiles.replace(disk, FILE, ByteBuffer.wrap(content, 0, cut));
-            reopen();
-            assertThat(heard).as("cut at %d", cut).isNull();
-        }
-    }
-
-    private byte[] endWithAFrameWhoseCountCrossesASector() throws IOException {
-        save(2, 1, 2);
-        for (int term = 1; term <= 7; term++) {
-            save(1, term, 2);
-            tasks.runAll();
-        }
-        assertThat(size()).isEqualTo(493);
-        for (int group = 1; group <= 8; group++) {
-            save(group, 8, HardState.NOBODY);
-        }
-        tasks.runAll();
-        return SmallFiles.read(disk, FILE);
-    }
-
-    /** The sector held only the end of a commit mark, so its loss looks like one flipped bit. */
-    @Test
-    void aLostSectorThatChangesOneBitIsNoCorruption() throws IOException {
-        for (int term = 1; term <= 7; term++) {
-            save(1, term, 2);
-            tasks.runAll();
-        }
-        save(1, 8, 3);
-        journal.markCommitted(group(1), 32);
-        tasks.runAll();
-        assertThat(size()).isEqualTo(513);
-        byte[] torn = SmallFiles.read(disk, FILE);
-        torn[512] = 0;
-        SmallFiles.replace(disk, FILE, ByteBuffer.wrap(torn));
-
-        reopen();
-        assertThat(heard).isNull();
-        // The same bytes result if the bit flipped after a sync, so the vote must stay.
-        assertThat(journal.load(group(1))).isEqualTo(new HardState(8, 3));
-        assertThat(journal.committed(group(1))).isEqualTo(32);
     }
 
     @ParameterizedTest

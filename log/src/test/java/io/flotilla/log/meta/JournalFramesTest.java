@@ -2,11 +2,13 @@ package io.flotilla.log.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.model.GroupId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,7 @@ class JournalFramesTest {
     private static final int MANY = 30;
 
     private FrameLayout layout = FrameLayout.PLAIN;
+    private GroupState written = VOTED;
     private byte[] file;
 
     private static List<GroupId> groups(int count) {
@@ -32,9 +35,22 @@ class JournalFramesTest {
                 .toList();
     }
 
+    /** One frame. For the old layout, which has no writer, it drops the header's CRC and the filler. */
+    private ByteBuffer encode(int groups, long synced) {
+        ByteBuffer checked = JournalFrames.encode(groups(groups), group -> written, synced);
+        if (layout == FrameLayout.CHECKED) {
+            return checked;
+        }
+        ByteBuffer plain = ByteBuffer.allocate(layout.length(groups))
+                .put(checked.slice(0, layout.headerBytes))
+                .put(checked.slice(FrameLayout.CHECKED.headerBytes, groups * FrameLayout.GROUP_BYTES))
+                .flip();
+        return plain.putInt(0, layout.magic).putInt(4, Checksum.of(plain.slice(8, plain.limit() - 8)));
+    }
+
     private void create(FrameLayout fileLayout, int groups) {
         layout = fileLayout;
-        file = JournalFrames.encodeFile(layout, groups(groups), group -> VOTED).array();
+        file = encode(groups, layout.length(groups)).array();
     }
 
     /** Appends a frame after a sync, and returns where it begins. */
@@ -44,7 +60,7 @@ class JournalFramesTest {
 
     private int append(int groups, long synced) {
         int start = file.length;
-        ByteBuffer frame = JournalFrames.encode(layout, groups(groups), group -> VOTED, synced);
+        ByteBuffer frame = encode(groups, synced);
         file = ByteBuffer.allocate(start + frame.remaining())
                 .put(file)
                 .put(frame)
@@ -132,6 +148,58 @@ class JournalFramesTest {
         }
     }
 
+    /** The sector held only the end of a commit mark, so its loss looks like one flipped bit. */
+    @Test
+    void aLostSectorThatChangesOneBitOfAPlainFrameIsNoCorruption() {
+        create(FrameLayout.PLAIN, 1);
+        for (int frame = 0; frame < 7; frame++) {
+            append(1);
+        }
+        written = VOTED.withCommitted(32, 0);
+        append(1);
+        assertThat(file).hasSize(SECTOR + 1);
+        file[SECTOR] = 0;
+
+        List<GroupState> states = new ArrayList<>();
+        assertThat(JournalFrames.replay(file, LastStop.POWER_LOST, (group, state) -> states.add(state))
+                        .damaged())
+                .isFalse();
+        // The same bytes result if the bit flipped after a sync, so the frame must stay.
+        assertThat(states).last().isEqualTo(written);
+    }
+
+    @Test
+    void aGarbledCountOfAPlainFrameIsNoInterruptedWrite() {
+        endWithAPlainFrameWhoseCountCrossesASector();
+        Random random = new Random(1);
+        for (int at = SECTOR; at < file.length; at++) {
+            file[at] = (byte) random.nextInt();
+        }
+        file[SECTOR] = 100;
+
+        assertThat(isCorruptAfter(LastStop.POWER_LOST)).isTrue();
+    }
+
+    @Test
+    void aPlainFrameOfManyGroupsMayBeInterruptedAnywhere() {
+        for (int cut = endWithAPlainFrameWhoseCountCrossesASector(); cut < file.length; cut++) {
+            assertThat(isCorrupt(Arrays.copyOf(file, cut), LastStop.POWER_LOST))
+                    .as("cut at %d", cut)
+                    .isFalse();
+        }
+    }
+
+    /** Returns where that frame begins. */
+    private int endWithAPlainFrameWhoseCountCrossesASector() {
+        create(FrameLayout.PLAIN, 2);
+        for (int frame = 0; frame < 7; frame++) {
+            append(1);
+        }
+        int start = append(8);
+        assertThat(start + COUNT + Integer.BYTES).isEqualTo(SECTOR + 1);
+        return start;
+    }
+
     /** The places are those of the magic, the count, and the group's partition, flag, term and commit mark. */
     @ParameterizedTest
     @ValueSource(ints = {0, COUNT + 1, 36, 40, 41, 49})
@@ -152,8 +220,7 @@ class JournalFramesTest {
             GroupState saved = new GroupState(term, 2, 9, committedTerm);
             List<GroupState> read = new ArrayList<>();
             JournalFrames.replay(
-                    JournalFrames.encodeFile(FrameLayout.CHECKED, groups(1), group -> saved)
-                            .array(),
+                    JournalFrames.encodeFile(groups(1), group -> saved).array(),
                     LastStop.CLEAN,
                     (group, state) -> read.add(state));
 

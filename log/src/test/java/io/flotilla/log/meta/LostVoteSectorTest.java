@@ -6,13 +6,11 @@ import io.flotilla.log.LogFixture;
 import io.flotilla.log.Seeds;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.model.GroupId;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /** After a power loss, a zeroed sector of the vote journal is an interrupted write only if it had not been synced. */
 class LostVoteSectorTest {
@@ -25,10 +23,9 @@ class LostVoteSectorTest {
 
     private final LogFixture fixture = new LogFixture();
 
-    private void open(FrameLayout layout) throws IOException {
+    private void open() throws IOException {
         fixture.hasPeers = true;
         fixture.open();
-        fixture.directory.raiseFormat(FormatGate.CHECKED_VOTE_FRAMES.since() - (layout == FrameLayout.PLAIN ? 1 : 0));
         fixture.tasks.runAll();
     }
 
@@ -45,10 +42,9 @@ class LostVoteSectorTest {
         fixture.open();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aReplicaThatLostSyncedVotesKeepsItsLaterTermAndAbstains(FrameLayout layout) throws IOException {
-        open(layout);
+    @Test
+    void aReplicaThatLostSyncedVotesKeepsItsLaterTermAndAbstains() throws IOException {
+        open();
         for (int term = 1; term <= FRAMES; term++) {
             vote(term);
         }
@@ -59,10 +55,9 @@ class LostVoteSectorTest {
         assertThat(fixture.log.flags().isForgetful()).isTrue();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aReplicaThatLostOnlyUnsyncedCommitMarksStillVotes(FrameLayout layout) throws IOException {
-        open(layout);
+    @Test
+    void aReplicaThatLostOnlyUnsyncedCommitMarksStillVotes() throws IOException {
+        open();
         vote(1);
         for (int index = 1; index <= FRAMES; index++) {
             fixture.directory.journal().markCommitted(new GroupId(GROUP.topicId(), 1), index);

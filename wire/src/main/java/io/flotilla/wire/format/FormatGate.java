@@ -5,19 +5,9 @@ package io.flotilla.wire.format;
  * The version of a released gate never changes.
  */
 public enum FormatGate {
-    ABORT_INDEX_FILES(4),
-    PURGE_MARKS_FILE(4),
-
-    PARTITION_METADATA_CONFIGURATION(5),
-
-    DIRECTORY_COUNTERS(6),
     /** Both journal files exist, begin with a frame, and continue after the newest lap's last frame. */
     REQUIRED_REDO_JOURNAL(6),
 
-    /** The redo journal grows with the load. An older broker reads all of it into its heap. */
-    GROWING_REDO_JOURNAL(7),
-    /** The vote journal's frames have a checksum of their header, and end with a filler. */
-    CHECKED_VOTE_FRAMES(8),
     /** Every broker lists the positions of readers without a group. */
     FETCH_POSITIONS(9),
     /** Every broker takes part in cuts, and ends a download at the end offset of its base. */

@@ -131,11 +131,10 @@ public final class DirectoryFileFuzzer {
     /** The visible file is still that of {@link #checkSeal}. */
     private static void checkHiddenCopies(FileSystem files, byte[] hidden) throws IOException {
         SmallFiles.write(files, StateFile.LAST_STOP.hidden(DIRECTORY), ByteBuffer.wrap(hidden));
-        new HiddenCopies(files, DIRECTORY).reconcile(true);
-        byte[] chosen = SmallFiles.read(files, StateFile.LAST_STOP.visible(DIRECTORY));
-        Fuzz.check(
-                Arrays.equals(chosen, SmallFiles.read(files, StateFile.LAST_STOP.hidden(DIRECTORY))),
-                "the two names differ");
+        DirectoryMigration migration = new DirectoryMigration(files, DIRECTORY);
+        migration.adoptHiddenFiles();
+        migration.deleteHiddenFiles();
+        Fuzz.check(!files.exists(StateFile.LAST_STOP.hidden(DIRECTORY)), "the hidden file stays");
         boolean isClean = LastStop.read(files, DIRECTORY) == LastStop.CLEAN;
         Fuzz.check(isClean || !new String(hidden, UTF_8).contains(LastStop.MARK), "a marked hidden file counts");
     }
