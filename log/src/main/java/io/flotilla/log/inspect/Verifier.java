@@ -12,7 +12,6 @@ import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -155,8 +154,7 @@ public final class Verifier {
         long again = isCorrupt ? RedoLap.read(files, file, id).wholeBytes() : 0;
         if (isCorrupt && again == lap.wholeBytes()) {
             damage(file, lap.wholeBytes(), RedoLap.DAMAGE);
-        } else if (lap.isBlank()
-                && FormatGate.REQUIRED_REDO_JOURNAL.isOpenAt(owner.orElseThrow().formatVersion())) {
+        } else if (lap.isBlank() && RedoLap.isRequiredAt(owner.orElseThrow().formatVersion())) {
             report(new Problem(!stoppedCleanly, file, 0, "is missing, or has no frame"));
         }
         return lap;

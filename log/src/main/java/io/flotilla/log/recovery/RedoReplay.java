@@ -10,7 +10,6 @@ import io.flotilla.log.model.GroupId;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.wire.format.FormatGate;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,7 +113,7 @@ public final class RedoReplay {
                 logs,
                 Lap.read(files, RedoJournal.file(path, 0), owner.directoryId(), logs.keySet()),
                 Lap.read(files, RedoJournal.file(path, 1), owner.directoryId(), logs.keySet()),
-                FormatGate.REQUIRED_REDO_JOURNAL.isOpenAt(owner.formatVersion()));
+                RedoLap.isRequiredAt(owner.formatVersion()));
     }
 
     /**

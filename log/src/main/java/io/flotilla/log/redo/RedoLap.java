@@ -3,7 +3,6 @@ package io.flotilla.log.redo;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.model.GroupId;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -226,12 +225,17 @@ public final class RedoLap {
         return ambiguous;
     }
 
-    /** Whether the file is missing or has no frame; see {@link FormatGate#REQUIRED_REDO_JOURNAL}. */
+    /** Whether a blank or truncated file is corrupt in a directory of this format version. Releases before version 6 left such files. */
+    public static boolean isRequiredAt(int formatVersion) {
+        return formatVersion >= 6;
+    }
+
+    /** Whether the file is missing or has no frame; see {@link #isRequiredAt}. */
     public boolean isBlank() {
         return blank;
     }
 
-    /** Whether the file ends with or within the lap's frames; see {@link FormatGate#REQUIRED_REDO_JOURNAL}. */
+    /** Whether the file ends with or within the lap's frames; see {@link #isRequiredAt}. */
     public boolean isTruncated() {
         return truncated;
     }

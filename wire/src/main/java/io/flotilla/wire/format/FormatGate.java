@@ -5,9 +5,6 @@ package io.flotilla.wire.format;
  * The version of a released gate never changes.
  */
 public enum FormatGate {
-    /** Both journal files exist, begin with a frame, and continue after the newest lap's last frame. */
-    REQUIRED_REDO_JOURNAL(6),
-
     /** Every broker lists the positions of readers without a group. */
     FETCH_POSITIONS(9),
     /** Every broker takes part in cuts, and ends a download at the end offset of its base. */
