@@ -111,7 +111,13 @@ public final class Shard {
         this.logThrottle = new LogThrottle(clock);
         this.upkeep = new ReplicaUpkeep(loop, clock, memory, producerLimit);
         this.host = new GroupHost(
-                nodeId, new Outbox(transport, loop, allocator, lost), openElsewhere, loop, allocator, clock::nanoTime);
+                nodeId,
+                new Outbox(transport, loop, allocator, lost),
+                openElsewhere,
+                loop,
+                (task, delayMs) -> loop.schedule(task, delayMs)::cancel,
+                allocator,
+                clock::nanoTime);
     }
 
     BatchWorkers workers() {

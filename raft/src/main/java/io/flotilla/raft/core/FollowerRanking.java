@@ -2,7 +2,9 @@ package io.flotilla.raft.core;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which of two brokers has lately acknowledged first. The groups that share a ranking await the same followers, so a request for many
@@ -17,14 +19,40 @@ public final class FollowerRanking {
 
     private static final int TICKS_PER_RACE = 25;
 
+    /** The late group may have closed. If the stall goes on, the next late commit reports it again. */
+    private static final int MAX_STALLED_TICKS = 50;
+
     /** By one node and then another: its wins against that one, less its losses. Never 0. */
     private final Map<Integer, Map<Integer, Integer>> leads = new HashMap<>();
 
     private int ticksSinceRace;
 
+    /** Whether the replica that made a commit late still lacks its entry; null if there is none. */
+    private @Nullable BooleanSupplier stall;
+
+    private int stalledTicks;
+
     /** Counts the time until the next entry that all followers sync at once. Without such races, a loser could never win again. */
     public void tick() {
         ticksSinceRace = Math.min(TICKS_PER_RACE, ticksSinceRace + 1);
+        if (stall != null && ++stalledTicks > MAX_STALLED_TICKS) {
+            stall = null;
+        }
+    }
+
+    /** Has new entries await every follower while a replica stalls. An earlier stall that still lasts takes precedence. */
+    void awaitAllWhile(BooleanSupplier isStalled) {
+        if (!isStalled()) {
+            stall = isStalled;
+            stalledTicks = 0;
+        }
+    }
+
+    private boolean isStalled() {
+        if (stall != null && !stall.getAsBoolean()) {
+            stall = null;
+        }
+        return stall != null;
     }
 
     /** The voters that hold a newly committed index have beaten the awaited ones that do not. */
@@ -51,6 +79,12 @@ public final class FollowerRanking {
 
     /** Chooses the followers that the entry after {@code lastIndex} awaits. Only one that holds the whole log replaces another. */
     void choose(Progress[] peers, long lastIndex) {
+        if (isStalled()) {
+            for (Progress peer : peers) {
+                peer.setAwaited(true);
+            }
+            return;
+        }
         boolean race = ticksSinceRace == TICKS_PER_RACE;
         for (Progress spare : peers) {
             if (spare.isAwaited() || spare.matchIndex() < lastIndex || !spare.isCaughtUp(lastIndex)) {

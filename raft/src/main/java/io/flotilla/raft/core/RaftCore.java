@@ -406,6 +406,14 @@ public final class RaftCore implements QuorumView {
         replication.shareRanking(ranking);
     }
 
+    /**
+     * Has this leader's pending commit await every voter, because it or another group's is late. The groups that share its ranking do the
+     * same until the late replica has caught up.
+     */
+    public void hurryCommit() {
+        replication.hurry();
+    }
+
     /** True if this replica leads, and its commits or its transfer wait for this follower. */
     public boolean awaits(int node) {
         return leading.awaits(node);

@@ -7,6 +7,7 @@ import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.quorum.Quorum;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
@@ -369,6 +370,27 @@ final class Replication {
                 peer.setAwaited(!peer.isVoter() || peer.matchIndex() >= log.commitIndex());
             }
         }
+    }
+
+    /** See {@link RaftCore#hurryCommit}. */
+    void hurry() {
+        long index = log.commitIndex() + 1;
+        Progress[] followers = peers;
+        List<Progress> awaited = Arrays.stream(peers)
+                .filter(peer -> peer.isAwaited() && peer.isVoter())
+                .toList();
+        ranking.awaitAllWhile(() -> peers == followers && (ownMatch() < index || lacks(awaited, index)));
+        for (Progress peer : peers) {
+            peer.setAwaited(true);
+            // Entries that are still to be sent will ask for a sync themselves.
+            if (peer.isUp() && peer.nextIndex() > log.lastIndex() && peer.matchIndex() < log.lastIndex()) {
+                showLeader(peer.node);
+            }
+        }
+    }
+
+    private static boolean lacks(List<Progress> followers, long index) {
+        return followers.stream().anyMatch(peer -> peer.isUp() && peer.matchIndex() < index);
     }
 
     void shareRanking(FollowerRanking shared) {

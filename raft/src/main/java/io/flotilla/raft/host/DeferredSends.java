@@ -21,8 +21,7 @@ final class DeferredSends {
 
     /** Adds its messages to the outbox, if it still has any. Must not throw. */
     interface Sender {
-        /** Sends now; {@code overdue} if it found no frame to share. */
-        void sendDeferred(boolean overdue);
+        void sendDeferred();
     }
 
     private record Waiting(Sender sender, long sinceNanos) {}
@@ -78,7 +77,7 @@ final class DeferredSends {
         long now = nanoTime.getAsLong();
         for (int i = 0; i < peers.size(); i++) {
             if (outbox.hasMessagesFor(peers.get(i).node())) {
-                send(peers.get(i), now - GATHER_NANOS, false);
+                send(peers.get(i), now - GATHER_NANOS);
             }
         }
     }
@@ -86,14 +85,14 @@ final class DeferredSends {
     void tick() {
         long now = nanoTime.getAsLong();
         for (int i = 0; i < peers.size(); i++) {
-            send(peers.get(i), now - OVERDUE_NANOS, true);
+            send(peers.get(i), now - OVERDUE_NANOS);
         }
     }
 
-    private void send(Peer peer, long addedByNanos, boolean overdue) {
+    private void send(Peer peer, long addedByNanos) {
         while (peer.hasWaitedSince(addedByNanos)) {
             count--;
-            peer.waiting().remove().sender().sendDeferred(overdue);
+            peer.waiting().remove().sender().sendDeferred();
         }
     }
 }

@@ -74,7 +74,7 @@ final class DeferredSync implements DeferredSends.Sender {
     }
 
     @Override
-    public void sendDeferred(boolean overdue) {
+    public void sendDeferred() {
         acknowledgementQueued = false;
         group.input(core::acknowledge);
     }

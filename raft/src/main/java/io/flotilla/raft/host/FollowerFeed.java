@@ -118,7 +118,7 @@ final class FollowerFeed {
                 long purged = storage.purgedIndex();
                 if (purged > cleanedBefore) {
                     bytes.release();
-                    host.deferred().add(intent.peer(), overdue -> group.input(() -> sendWhatThereIs(intent, awaited)));
+                    host.deferred().add(intent.peer(), () -> group.input(() -> sendWhatThereIs(intent, awaited)));
                 } else if (size < enough) {
                     bytes.release();
                     follower(intent.peer()).defer(intent, size);
@@ -202,7 +202,7 @@ final class FollowerFeed {
         boolean any = false;
         for (int i = 0; i < followers.size(); i++) {
             if (followers.get(i).isUrgent()) {
-                followers.get(i).sendEntries(false);
+                followers.get(i).sendEntries();
                 any = true;
             }
         }
@@ -211,7 +211,7 @@ final class FollowerFeed {
 
     /** Sends a follower its deferred entries, if it has any. */
     void sendNowTo(int node) {
-        follower(node).sendEntries(false);
+        follower(node).sendEntries();
     }
 
     private Follower follower(int node) {
@@ -259,7 +259,7 @@ final class FollowerFeed {
             }
             queued = true;
             if (group.options().promptCommits()) {
-                host.loop().execute(() -> sendDeferred(false));
+                host.loop().execute(this::sendDeferred);
             } else {
                 host.deferred().add(node, this);
             }
@@ -276,21 +276,19 @@ final class FollowerFeed {
         }
 
         @Override
-        public void sendDeferred(boolean overdue) {
+        public void sendDeferred() {
             queued = false;
             group.input(() -> {
-                sendEntries(overdue);
+                sendEntries();
                 sendCommitNotice();
             });
         }
 
-        void sendEntries(boolean overdue) {
+        void sendEntries() {
             Replicate intent = deferred;
             if (intent != null) {
                 deferred = null;
-                // The others have not committed these entries in time, so this follower stands in.
-                boolean stalled = overdue && hasGathered() && isNew(intent);
-                sendWhatThereIs(intent, stalled || core.awaits(node));
+                sendWhatThereIs(intent, core.awaits(node));
             }
         }
 

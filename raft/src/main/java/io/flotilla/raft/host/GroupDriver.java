@@ -42,6 +42,7 @@ final class GroupDriver {
 
     private final EntryBytes entries;
     private final DeferredSync sync;
+    private final CommitTimer.Watch commitWatch;
     private final FollowerPace pace;
     private final FollowerThrottle throttle;
     private final FullFollowers full;
@@ -96,6 +97,7 @@ final class GroupDriver {
         this.throttle = new FollowerThrottle(group, host);
         this.entries = new EntryBytes(storage);
         this.sync = new DeferredSync(group, storage, host.deferred());
+        this.commitWatch = host.commitTimer().watch(() -> input(core::hurryCommit));
         this.full = new FullFollowers(group, storage, listener, outbox);
         this.readReplicas = new ReadReplicas(group, outbox, host);
         this.consumers = new LocalConsumers(group, listener, host);
@@ -134,6 +136,10 @@ final class GroupDriver {
     void proposed(ByteBuf bytes) {
         feed.proposed(bytes.readableBytes());
         entries.propose(bytes);
+        // Fewer voters have none to spare.
+        if (core.configuration().voters().size() > 2) {
+            commitWatch.start(core.lastIndex());
+        }
         input(() -> {});
     }
 
@@ -227,6 +233,7 @@ final class GroupDriver {
 
     void close() {
         closed = true;
+        commitWatch.stop();
         pace.close();
         full.reset();
         entries.dropProposed();
@@ -371,6 +378,7 @@ final class GroupDriver {
         if (role != Role.FOLLOWER || state.leaderId() == RaftCore.NO_NODE) {
             pace.stopFollowing();
         }
+        commitWatch.stop();
         full.reset();
         readReplicas.reset();
         consumers.roleChanged(state.term());
@@ -397,6 +405,7 @@ final class GroupDriver {
             usedNanos = host.nanoTime();
         }
         committedTerm = core.term();
+        commitWatch.committed(commitIndex, core.lastIndex());
         intake.reached(commitIndex);
         consumers.committed();
         listener.committed(commitIndex);

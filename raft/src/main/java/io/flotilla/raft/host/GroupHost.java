@@ -70,6 +70,7 @@ public final class GroupHost {
     private final CopyQueue copies;
     private final CopyQueue incomingCopies;
     private final DeferredSends deferred;
+    private final CommitTimer commitTimer;
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
     private NodeSet unfit = NodeSet.EMPTY;
@@ -85,8 +86,14 @@ public final class GroupHost {
     private final Map<Integer, Deque<RaftGroup>> untold = new TreeMap<>();
 
     /** The host of a node that has only one. */
-    public GroupHost(int nodeId, Outbox outbox, Executor loop, ByteBufAllocator allocator, LongSupplier nanoTime) {
-        this(nodeId, outbox, new OpenElsewhere(1), loop, allocator, nanoTime);
+    public GroupHost(
+            int nodeId,
+            Outbox outbox,
+            Executor loop,
+            Scheduler scheduler,
+            ByteBufAllocator allocator,
+            LongSupplier nanoTime) {
+        this(nodeId, outbox, new OpenElsewhere(1), loop, scheduler, allocator, nanoTime);
     }
 
     /**
@@ -98,6 +105,7 @@ public final class GroupHost {
             Outbox outbox,
             OpenElsewhere openElsewhere,
             Executor loop,
+            Scheduler scheduler,
             ByteBufAllocator allocator,
             LongSupplier nanoTime) {
         this.nodeId = nodeId;
@@ -108,6 +116,7 @@ public final class GroupHost {
         this.copies = new CopyQueue(nanoTime, () -> this.onBusy.run());
         this.incomingCopies = new CopyQueue(nanoTime, () -> this.onBusy.run());
         this.deferred = new DeferredSends(outbox, nanoTime, () -> this.onBusy.run());
+        this.commitTimer = new CommitTimer(scheduler, nanoTime);
         outbox.beforeFlush(deferred::joinFrames);
         this.loop = loop;
         this.allocator = allocator;
@@ -352,6 +361,10 @@ public final class GroupHost {
 
     boolean isMovingHere(GroupId id) {
         return isMovingHere.test(id);
+    }
+
+    CommitTimer commitTimer() {
+        return commitTimer;
     }
 
     CopyQueue incomingCopies() {

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 1 leads two ordinary groups. Their commits await node 2, and node 3 is the spare follower. */
 class DeferredSendsTest extends ThreeBrokers {
@@ -83,12 +85,78 @@ class DeferredSendsTest extends ThreeBrokers {
         assertThat(member(3).storage.records()).hasSize(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theSpareFollowerStandsInForAStalledDiskWithoutATick(int stalled) {
+        member(stalled).storage.holdSyncs = true;
+        propose(member(1));
+        cluster.pass(1);
+        assertThat(member(3).storage.records()).isEmpty();
+
+        cluster.pass(1);
+        assertThat(member(1).committed).isEqualTo(2);
+    }
+
     @Test
-    void theSpareFollowerStandsInForAStalledOneAtTheNextTick() {
+    void theSpareFollowerSyncsEntriesThatLeftEarlyOnceTheyAreLate() {
+        member(2).storage.holdSyncs = true;
+        member(1).propose("x".repeat(32 << 10));
+        cluster.run();
+        assertThat(member(3).storage.records()).hasSize(1);
+
+        cluster.pass(2);
+        assertThat(member(1).committed).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void otherGroupsAwaitTheSpareFollowerUntilTheStallEnds(int stalled) {
+        member(stalled).storage.holdSyncs = true;
+        propose(member(1));
+        cluster.pass(2);
+        propose(second(1));
+        assertThat(second(3).storage.records()).hasSize(1);
+
+        member(stalled).storage.releaseSyncs();
+        cluster.run();
+        cluster.frames = 0;
+        propose(second(1));
+        assertThat(cluster.frames).as("one append and its response").isEqualTo(2);
+    }
+
+    @Test
+    void aStallEndsWithoutTheGroupThatNoticedIt() {
         member(2).storage.holdSyncs = true;
         propose(member(1));
-        cluster.sendDeferred();
-        assertThat(member(1).committed).isEqualTo(2);
+        cluster.pass(2);
+        cluster.node(1).host.close(member(1).group.id());
+        for (int i = 0; i < 60; i++) {
+            propose(second(1));
+            cluster.sendDeferred();
+        }
+        cluster.frames = 0;
+        propose(second(1));
+        assertThat(cluster.frames).isEqualTo(2);
+    }
+
+    @Test
+    void aCommitInTimeLeavesNoTimer() {
+        propose(member(1));
+        assertThat(cluster.timers).isEmpty();
+    }
+
+    @Test
+    void aCommitThatIsAsSlowAsTheRecentOnesIsNotLate() {
+        int early = 0;
+        for (int i = 0; i < 40; i++) {
+            List.of(1, 2, 3).forEach(node -> member(node).storage.holdSyncs = true);
+            propose(member(1));
+            cluster.pass(8);
+            early += i >= 10 && awaited(member(1)).size() > 1 ? 1 : 0;
+            List.of(1, 2, 3).forEach(node -> member(node).storage.releaseSyncs());
+            cluster.run();
+        }
+        assertThat(early).isZero();
     }
 
     @Test

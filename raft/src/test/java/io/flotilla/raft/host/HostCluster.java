@@ -130,6 +130,10 @@ final class HostCluster {
         }
     }
 
+    record Timed(long dueNanos, Runnable task) {}
+
+    final List<Timed> timers = new ArrayList<>();
+
     /** Runs each task so many ticks later. */
     Executor after(int delayTicks) {
         return delayTicks == 0
@@ -142,6 +146,25 @@ final class HostCluster {
         for (int i = 0; i < count; i++) {
             queue.addAll(delayed.getOrDefault(++ticks, List.of()));
             nodes.values().forEach(Node::tick);
+            run();
+        }
+    }
+
+    private Scheduler.Timer schedule(Runnable task, long delayMs) {
+        Timed timed = new Timed(nanoTime + delayMs * 1_000_000, task);
+        timers.add(timed);
+        return () -> timers.remove(timed);
+    }
+
+    /** Lets milliseconds pass without a tick, and runs the timers that expire. */
+    void pass(int millis) {
+        for (int i = 0; i < millis; i++) {
+            nanoTime += 1_000_000;
+            for (Timed timed : List.copyOf(timers)) {
+                if (timed.dueNanos() <= nanoTime && timers.remove(timed)) {
+                    timed.task().run();
+                }
+            }
             run();
         }
     }
@@ -188,7 +211,12 @@ final class HostCluster {
         Node(int id) {
             this.id = id;
             this.host = new GroupHost(
-                    id, new Outbox(this, queue::add, allocator, lost::add), queue::add, allocator, () -> nanoTime);
+                    id,
+                    new Outbox(this, queue::add, allocator, lost::add),
+                    queue::add,
+                    HostCluster.this::schedule,
+                    allocator,
+                    () -> nanoTime);
             host.onBusy(() -> isAwake = true);
         }
 

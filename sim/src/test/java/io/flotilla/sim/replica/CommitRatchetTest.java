@@ -8,6 +8,7 @@ import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimProcess;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.wire.frame.ErrorCode;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +68,8 @@ class CommitRatchetTest {
     private long frames;
     private long wakeUps;
     private long latencyNanos;
+    private long maxLatencyNanos;
+    private int valueBytes = 100;
 
     /** Averages per request. Each of Raft's frames costs a socket write, and each flush round a sync. */
     private record Cost(double messages, double frames, double rounds, double wakeUps, double latencyMs) {}
@@ -95,6 +99,71 @@ class CommitRatchetTest {
             int size, int loops, int partitions, double messages, double frames, double rounds, double wakeUps) {
         start(size, loops);
         assertAtMost(new Cost(messages, frames, rounds, wakeUps, 1.1), measure(400 * size, () -> produce(partitions)));
+    }
+
+    /** What stops for a while. Broker 1 leads, and its followers stall in turn, so that the awaited one is among them. */
+    private enum Stall {
+        LEADERS_DISK(SimProcess::hangDisk, SimProcess::resumeDisk, 1),
+        FOLLOWERS_DISK(SimProcess::hangDisk, SimProcess::resumeDisk, 2, 3),
+        FOLLOWER(SimProcess::halt, SimProcess::resume, 2, 3);
+
+        final Consumer<SimProcess> begin;
+        final Consumer<SimProcess> end;
+        final int[] brokers;
+
+        Stall(Consumer<SimProcess> begin, Consumer<SimProcess> end, int... brokers) {
+            this.begin = begin;
+            this.end = end;
+            this.brokers = brokers;
+        }
+    }
+
+    @ParameterizedTest(name = "{0}, {1} bytes at {2} requests/s")
+    @CsvSource({
+        "LEADERS_DISK, 100, 400",
+        "LEADERS_DISK, 40000, 400",
+        "LEADERS_DISK, 100, 40",
+        "FOLLOWERS_DISK, 100, 400",
+        "FOLLOWERS_DISK, 40000, 400",
+        "FOLLOWERS_DISK, 100, 40",
+        "FOLLOWER, 100, 400",
+        "FOLLOWER, 40000, 400"
+    })
+    void aStallDelaysACommitByMilliseconds(Stall stall, int bytes, int rate) {
+        start(3, 1);
+        valueBytes = bytes;
+        long periodMs = 250;
+        for (int i = 0; i < 2_000 * REQUESTS / rate / periodMs; i++) {
+            SimProcess process =
+                    cluster.broker(stall.brokers[i % stall.brokers.length]).process();
+            cluster.world.after(i * periodMs * SimWorld.MILLIS, () -> stall.begin.accept(process));
+            cluster.world.after((i * periodMs + 100) * SimWorld.MILLIS, () -> stall.end.accept(process));
+        }
+
+        measure(rate, () -> produce(1, 1));
+        assertThat(maxLatencyNanos / 1e6).as("ms of the slowest response").isBetween(2.0, 5.0);
+    }
+
+    /** Slow commits are not late ones, so the spare follower still shares its frames and syncs. */
+    @ParameterizedTest(name = "{0} ms between zones, {1} ms for a sync")
+    @CsvSource({"4, 0", "0, 5", "4, 5"})
+    void aSlowClusterAwaitsOneFollower(int roundTripMs, int syncMs) {
+        start(3, 1);
+        for (int id = 1; id <= brokers; id++) {
+            if (roundTripMs > 0) {
+                cluster.network.setLink(
+                        SimBroker.host(id),
+                        SimBroker.host(id % brokers + 1),
+                        roundTripMs * SimWorld.MILLIS,
+                        1_000_000_000);
+            }
+            if (syncMs > 0) {
+                cluster.broker(id).process().setDiskDelay(syncMs * SimWorld.MILLIS);
+            }
+        }
+
+        Cost cost = measure(400, () -> produce(1));
+        assertThat(cost.frames()).as("frames").isLessThanOrEqualTo(2.45);
     }
 
     /** Each follower gets the entry and its commit in a frame each, and acknowledges it. The spare one still shares its syncs. */
@@ -196,6 +265,7 @@ class CommitRatchetTest {
         frames = 0;
         wakeUps = 0;
         latencyNanos = 0;
+        maxLatencyNanos = 0;
         long roundsBefore = rounds();
         send(REQUESTS, rate, request);
         double all = REQUESTS;
@@ -212,6 +282,7 @@ class CommitRatchetTest {
                 long sent = cluster.world.now();
                 var unused = request.get().thenAccept(success -> {
                     latencyNanos += cluster.world.now() - sent;
+                    maxLatencyNanos = Math.max(maxLatencyNanos, cluster.world.now() - sent);
                     succeeded.add(success);
                 });
             });
@@ -270,7 +341,10 @@ class CommitRatchetTest {
     }
 
     private CompletableFuture<Boolean> produce(int partitions) {
-        int broker = 1 + random.nextInt(brokers);
+        return produce(1 + random.nextInt(brokers), partitions);
+    }
+
+    private CompletableFuture<Boolean> produce(int broker, int partitions) {
         List<Integer> all = new ArrayList<>(
                 IntStream.range(0, PARTITIONS_PER_BROKER).boxed().toList());
         Collections.shuffle(all, random);
@@ -294,7 +368,7 @@ class CommitRatchetTest {
 
     private ProduceRequest.Partition batch(int partition) {
         try (RecordBatchBuilder batch = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
-            batch.append(cluster.broker(1).process().millis(), new byte[16], new byte[100]);
+            batch.append(cluster.broker(1).process().millis(), new byte[16], new byte[valueBytes]);
             return new ProduceRequest.Partition(partition, batch.build());
         }
     }
