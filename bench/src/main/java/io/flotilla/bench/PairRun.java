@@ -149,6 +149,7 @@ final class PairRun {
         }
         rows.add(row("cpu_s_per_gb", "s/GB", cycles, Turn::cpuSecondsPerGb));
         rows.add(row("client_cpu_s_per_gb", "s/GB", cycles, Turn::clientCpuSecondsPerGb));
+        rows.add(row("disk_bytes", "per byte sent", cycles, Turn::diskBytesPerByte));
         if (load.isPaced()) {
             rows.add(row("p50_ms", "ms", cycles, Turn::p50Ms));
             rows.add(row("p99_ms", "ms", cycles, Turn::p99Ms));

@@ -62,7 +62,7 @@ public final class ProcessFigures {
     }
 
     /** Bytes that it has given the file system to write to the disk, whole pages counted; 0 when it has ended. */
-    static long writtenBytes(long pid) {
+    public static long writtenBytes(long pid) {
         return number(read(pid, "io"), "write_bytes:");
     }
 

@@ -45,12 +45,18 @@ public final class PairedLoad {
      * @param p50Ms from when a record was due to its acknowledgement, as {@code p99Ms}; NaN where none was due at any time
      */
     public record Turn(
-            double mbPerSecond, double cpuSecondsPerGb, double clientCpuSecondsPerGb, double p50Ms, double p99Ms) {
+            double mbPerSecond,
+            double cpuSecondsPerGb,
+            double clientCpuSecondsPerGb,
+            double diskBytesPerByte,
+            double p50Ms,
+            double p99Ms) {
         Turn meanWith(Turn other) {
             return new Turn(
                     (mbPerSecond + other.mbPerSecond) / 2,
                     (cpuSecondsPerGb + other.cpuSecondsPerGb) / 2,
                     (clientCpuSecondsPerGb + other.clientCpuSecondsPerGb) / 2,
+                    (diskBytesPerByte + other.diskBytesPerByte) / 2,
                     (p50Ms + other.p50Ms) / 2,
                     (p99Ms + other.p99Ms) / 2);
         }
@@ -63,6 +69,10 @@ public final class PairedLoad {
     private record Side(List<Long> pids, PacedProducers producers) {
         double cpuSeconds() {
             return pids.stream().mapToDouble(ProcessFigures::cpuSeconds).sum();
+        }
+
+        long diskBytes() {
+            return pids.stream().mapToLong(ProcessFigures::writtenBytes).sum();
         }
     }
 
@@ -107,6 +117,7 @@ public final class PairedLoad {
         send(side.producers(), LEAD_IN_SECONDS);
         double brokers = side.cpuSeconds();
         double client = ownCpuSeconds();
+        long diskBytes = side.diskBytes();
         Sent sent = send(side.producers(), TURN_SECONDS);
         Thread.sleep(AFTERWARDS_MS);
         double bytes = (double) sent.records() * recordBytes;
@@ -114,6 +125,7 @@ public final class PairedLoad {
                 bytes / BYTES_PER_MB / sent.seconds(),
                 (side.cpuSeconds() - brokers) * BYTES_PER_GB / bytes,
                 (ownCpuSeconds() - client) * BYTES_PER_GB / bytes,
+                (side.diskBytes() - diskBytes) / bytes,
                 sent.p50Ms(),
                 sent.p99Ms());
     }
