@@ -44,7 +44,7 @@ record ClusterState(
         boolean withUsers = layers.value(UploadProperties.BACKUP_USERS);
         List<SavedCluster.Topic> topics = image.topics().stream()
                 .filter(topic -> !topic.internal())
-                .map(topic -> define(topic, image, layers))
+                .map(topic -> define(topic, layers))
                 // An empty topic of its name would keep a new link from mirroring it.
                 .filter(topic -> topic.saved() || !isMirror(image, topic.topicId()))
                 .toList();
@@ -80,7 +80,7 @@ record ClusterState(
         return mirror != null && mirror.stage().copies();
     }
 
-    private static SavedCluster.Topic define(TopicInfo topic, MetadataImage image, ConfigLayers layers) {
+    private static SavedCluster.Topic define(TopicInfo topic, ConfigLayers layers) {
         List<SavedCluster.Config> configs = topic.configs().entrySet().stream()
                 .map(entry -> new SavedCluster.Config(entry.getKey(), entry.getValue()))
                 .toList();
