@@ -347,16 +347,16 @@ final class KafkaToolsTest {
             Command features = tool(TOOLS + "FeatureCommand").and("--bootstrap-server", cluster.bootstrap());
             assertThat(features.and("describe").run().orFail().output().replaceAll(" +", " "))
                     .contains(
-                            "flotilla.version SupportedMinVersion: 1 SupportedMaxVersion: 9 FinalizedVersionLevel: 1 Epoch: 0")
+                            "flotilla.version SupportedMinVersion: 8 SupportedMaxVersion: 9 FinalizedVersionLevel: 8 Epoch: 1")
                     .containsPattern(
                             "metadata.version .* SupportedMaxVersion: 4.4-IV2 FinalizedVersionLevel: 4.3-IV0 ");
-            assertThat(features.and("upgrade", "--feature", "flotilla.version=2")
+            assertThat(features.and("upgrade", "--feature", "flotilla.version=9")
                             .run()
                             .orFail()
                             .output())
-                    .contains("flotilla.version was upgraded to 2.");
+                    .contains("flotilla.version was upgraded to 9.");
             Await.until(
-                    "the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 2);
+                    "the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 9);
         }
     }
 
