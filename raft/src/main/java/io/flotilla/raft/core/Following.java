@@ -145,13 +145,11 @@ final class Following {
 
     /**
      * The leader says that nothing forgotten can count any more. That holds for what is in the log as well: it shows the
-     * configuration without this replica's vote. A leader of a version that knows no incarnations names none; to wait for another would
-     * keep the group without this replica as long as that one leads.
+     * configuration without this replica's vote.
      */
     void onReadmission(Readmission message) {
         boolean holdsIt = log.durableIndex() >= message.index() && log.termAt(message.index()) == replica.term();
-        boolean isMeant = message.incarnation() == Configuration.FIRST_INCARNATION
-                || replica.rules.isNamed(message.incarnation(), replica.newIncarnation());
+        boolean isMeant = replica.rules.isNamed(message.incarnation(), replica.newIncarnation());
         if (replica.isForgetful()
                 && holdsIt
                 && isMeant

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives the {@link ElectionCause} from a group's inputs. A leader that gives up sends its reason as the payload of {@link TimeoutNow}
- * or {@link LeaderResigned}, which older brokers ignore. Used on the group's loop only.
+ * or {@link LeaderResigned}. Used on the group's loop only.
  */
 @NullMarked
 final class ElectionWitness {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps a follower within its disk's {@link IntakeBudget}. It only delays acknowledgements and drops entries, as a network may. So it
- * cannot affect safety, and paces leaders of every release. Used on the group's loop, except for {@link #granted}.
+ * cannot affect safety. Used on the group's loop, except for {@link #granted}.
  */
 @NullMarked
 final class FollowerPace implements IntakeBudget.Waiter {
@@ -45,7 +45,7 @@ final class FollowerPace implements IntakeBudget.Waiter {
     /** By its last append, the leader has committed entries that it has yet to send here. */
     private boolean behind;
 
-    /** By its last append, the leader cannot commit without this replica. Leaders up to 0.6.0 never say so. */
+    /** By its last append, the leader cannot commit without this replica. */
     private boolean needed;
 
     /** An acknowledgement waits for a turn. */

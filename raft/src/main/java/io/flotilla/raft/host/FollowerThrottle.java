@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Keeps a new replica within the rate at which its broker receives copies. The replica pays for old entries when they arrive, and
  * acknowledges them in turns that wait until the broker's debt is paid. A leader sends only a window ahead of the acknowledgements, so
- * this slows any number of leaders, of every release. Acknowledging less or later cannot affect safety. Used on the group's loop only.
+ * this slows any number of leaders. Acknowledging less or later cannot affect safety. Used on the group's loop only.
  */
 @NullMarked
 final class FollowerThrottle {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * safety. Internal groups are exempt: the reserve is for them.
  *
  * <p>The entry that moves the log start may queue behind withheld records. So the leader also sends the committed log start with a
- * periodic {@link CommitNotice}. Both facts travel as payloads, which older brokers ignore. Used on the group's loop only.
+ * periodic {@link CommitNotice}. Both facts travel as payloads. Used on the group's loop only.
  */
 @NullMarked
 @SuppressWarnings("EnumOrdinal") // DiskSpace promises its order.

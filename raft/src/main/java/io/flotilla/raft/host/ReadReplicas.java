@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and forth. If even heartbeats are late, both ends of the link see that, and the follower needs no order.
  *
  * <p>The order to redirect consumers, or to serve them again, is the one-byte payload of a {@link CommitNotice} that bypasses the
- * entries. Brokers up to 0.7.0 ignore it and report no consumers. This affects only timing: every replica serves only committed records.
+ * entries. This affects only timing: every replica serves only committed records.
  * Used on the group's loop only.
  */
 @NullMarked

@@ -216,11 +216,11 @@ class FollowingTest {
     }
 
     @Test
-    void aLeaderThatKnowsNoIncarnationsTakesInWhoLostItsMemory() {
-        assertThat(isReadmitted(new Readmission(1, 1, Configuration.FIRST_INCARNATION)))
+    void aReadmissionCountsOnlyForThisIncarnationAndADurableConfiguration() {
+        assertThat(isReadmitted(new Readmission(1, 1, LoneCore.NEW_INCARNATION)))
                 .isTrue();
         assertThat(isReadmitted(new Readmission(1, 1, 4))).as("meant another").isFalse();
-        assertThat(isReadmitted(new Readmission(1, 2, Configuration.FIRST_INCARNATION)))
+        assertThat(isReadmitted(new Readmission(1, 2, LoneCore.NEW_INCARNATION)))
                 .as("not on its disk yet")
                 .isFalse();
     }
@@ -228,9 +228,9 @@ class FollowingTest {
     /** Another may be behind, and not know who has a vote by now. */
     @Test
     void onlyTheLeaderOfTheTermTakesInWhoLostItsMemory() {
-        assertThat(isReadmitted(3, new Readmission(1, 1, Configuration.FIRST_INCARNATION)))
+        assertThat(isReadmitted(3, new Readmission(1, 1, LoneCore.NEW_INCARNATION)))
                 .isFalse();
-        assertThat(isReadmitted(2, new Readmission(0, 1, Configuration.FIRST_INCARNATION)))
+        assertThat(isReadmitted(2, new Readmission(0, 1, LoneCore.NEW_INCARNATION)))
                 .isFalse();
     }
 
@@ -506,7 +506,7 @@ class FollowingTest {
         RaftCore core = follower();
         core.forget(Trust.Event.STATE_LOST);
         drain(core);
-        core.step(2, new Readmission(1, 1, Configuration.FIRST_INCARNATION));
+        core.step(2, new Readmission(1, 1, LoneCore.NEW_INCARNATION));
         assertThat(core.isForgetful()).isTrue();
     }
 
@@ -520,9 +520,9 @@ class FollowingTest {
         core.step(3, append(2, 1, 1, 0, EntryRef.configuration(2, 1, learning, 0), EntryRef.records(3, 3, 2, 1)));
         drain(core);
 
-        core.step(3, new Readmission(2, 2, Configuration.FIRST_INCARNATION));
+        core.step(3, new Readmission(2, 2, LoneCore.NEW_INCARNATION));
         assertThat(core.isForgetful()).isTrue();
-        core.step(3, new Readmission(2, 3, Configuration.FIRST_INCARNATION));
+        core.step(3, new Readmission(2, 3, LoneCore.NEW_INCARNATION));
         assertThat(core.isForgetful()).isFalse();
     }
 

@@ -17,6 +17,9 @@ final class LoneCore {
     static final Configuration THREE = Configuration.of(1, 2, 3);
     static final RaftOptions OPTIONS = new RaftOptions(1, 10, 2, 1000, 100, 0, 0);
 
+    /** What a core draws from a random generator that always returns 0. */
+    static final long NEW_INCARNATION = 1;
+
     static RaftCore core(DurableState found) {
         return new RaftCore(OPTIONS, found, () -> 0L);
     }

@@ -177,7 +177,7 @@ class TrustTableTest {
                 Configuration demoted = new Configuration(NodeSet.of(2, 3), NodeSet.of(1), NodeSet.EMPTY);
                 core.step(2, append(1, 3, 1, 0, EntryRef.configuration(4, 1, demoted, 0)));
                 drain(core);
-                core.step(2, new Readmission(1, 4, Configuration.FIRST_INCARNATION));
+                core.step(2, new Readmission(1, 4, LoneCore.NEW_INCARNATION));
             }
             case FORCED -> core.forceSoleVoter(RECOVERED);
             case ELECTED -> {
