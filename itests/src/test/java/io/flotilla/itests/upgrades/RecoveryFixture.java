@@ -12,12 +12,15 @@ import io.flotilla.log.counter.DirectoryCounter;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.meta.StateFile;
 import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterRecoveryRecord;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -41,7 +44,7 @@ record RecoveryFixture(Clients clients, Path data) {
                 address(),
                 Map.of("node.id", Integer.toString(PEER), "controller.quorum.voters", "1@" + clients.bootstrap()));
         try {
-            Await.untilAsserted(this::assertCounter);
+            Await.untilAsserted(() -> assertCounter(data));
         } finally {
             peer.shutdown();
         }
@@ -85,8 +88,9 @@ record RecoveryFixture(Clients clients, Path data) {
     }
 
     void assertStored() throws IOException {
-        assertCounter();
-        assertThat(LastStop.seal(FILES, data)).contains("hard-state.journal");
+        Path state = copyStateFiles();
+        assertCounter(state);
+        assertThat(LastStop.seal(FILES, state)).contains("hard-state.journal");
         assertThat(data.resolve(TOPIC + "-0/partition.metadata")).content().contains("id_crc");
         String foundingId = MetaProperties.read(FILES, data).orElseThrow().foundingId();
         assertThat(StoredLog.metadata(data, ClusterIdRecord.builder().build(), ClusterIdRecord::read))
@@ -95,9 +99,18 @@ record RecoveryFixture(Clients clients, Path data) {
                 .anyMatch(record -> record.partition() == 1 && RecoveryTerms.isRecoveryBetween(0, record.term()));
     }
 
-    private void assertCounter() throws IOException {
+    /** Returns a directory that has them under their visible names. Format version 6 has only hidden ones until a broker starts. */
+    private Path copyStateFiles() throws IOException {
+        Path copy = TestDirectory.empty("fixture-state");
+        for (StateFile file : List.of(StateFile.COUNTER, StateFile.LAST_STOP)) {
+            Files.copy(Files.exists(file.visible(data)) ? file.visible(data) : file.hidden(data), file.visible(copy));
+        }
+        return copy;
+    }
+
+    private void assertCounter(Path state) throws IOException {
         DirectoryCounter counter = new DirectoryCounter(
-                FILES, data, MetaProperties.read(FILES, data).orElseThrow()::directoryId);
+                FILES, state, MetaProperties.read(FILES, data).orElseThrow()::directoryId);
         assertThat(counter.stampsOf(PEER)).hasSize(1);
         assertThat(counter.metadataOffset()).isPositive();
         assertThat(counter.isRolledBack()).isFalse();
