@@ -1,29 +1,27 @@
 package io.flotilla.cli;
 
-import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
-import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.warmup.TrainingCluster;
+import io.flotilla.cli.warmup.TrainingLoad;
+import io.flotilla.client.connection.KafkaClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
- * {@code flotilla warm-up}: a broker and the usual commands, one after another in this one process, on data that is thrown away.
+ * {@code flotilla warm-up}: three brokers, the usual commands and a load, in this one process, on data that is thrown away.
  * {@code bin/flotilla} runs it once and has the JVM write down at its exit which classes that took, so that brokers
  * and commands need not load and check them one by one whenever they start.
  */
@@ -33,12 +31,19 @@ import picocli.CommandLine.Command;
             "Write the class archive that makes brokers and commands start faster.",
             "",
             "The first start does this by itself if it may write to the installation. Otherwise run this command once as the"
-                    + " installation's owner. It runs a broker and the usual commands on temporary data."
+                    + " installation's owner. It runs three brokers, the usual commands and a short load on temporary data."
         })
 final class WarmUpCommand implements Callable<Integer> {
     private static final String TOPIC = "warm-up";
     private static final int RECORDS = 1000;
-    private static final int READY_SECONDS = 60;
+    private static final int TIMEOUT_MS = 30_000;
+
+    /** The launcher sets this if the JVM's archive also holds profiles of methods. */
+    @Option(
+            names = "--method-profiles",
+            hidden = true,
+            description = "Run the load long enough for the JVM to profile it.")
+    private boolean methodProfiles;
 
     @Override
     public Integer call() throws IOException {
@@ -50,41 +55,24 @@ final class WarmUpCommand implements Callable<Integer> {
         }
     }
 
-    private static int exercise(Path dir) throws IOException {
-        String address = "127.0.0.1:" + freePort();
-        Path properties = dir.resolve("server.properties");
-        Files.writeString(properties, "");
-        BrokerConfig config = BrokerConfig.load(
-                properties,
-                Map.of(
-                        "node.id",
-                        "1",
-                        "listeners",
-                        "PLAINTEXT://" + address,
-                        "metrics.listener",
-                        "127.0.0.1:" + freePort(),
-                        "log.dirs",
-                        dir.resolve("data").toString(),
-                        "offsets.topic.num.partitions",
-                        "1"));
-        Broker broker;
-        try {
-            broker = Broker.start(config);
+    private int exercise(Path dir) throws IOException {
+        try (TrainingCluster cluster = new TrainingCluster(dir)) {
+            cluster.start();
+            try (KafkaClient client = KafkaClient.connect(cluster.bootstrap(), TIMEOUT_MS)) {
+                client.awaitBrokers(TrainingCluster.BROKERS);
+            }
+            commands(cluster.bootstrap()).forEach(WarmUpCommand::run);
+            TrainingLoad load = methodProfiles ? TrainingLoad.FOR_PROFILES : TrainingLoad.FOR_CLASSES;
+            load.run(cluster.bootstrap(), TOPIC);
+            return 0;
         } catch (StartException e) {
             throw new CommandException(e.getMessage());
-        }
-        try {
-            broker.ready().orTimeout(READY_SECONDS, TimeUnit.SECONDS).join();
-            commands(address).forEach(WarmUpCommand::run);
-            return 0;
-        } finally {
-            broker.shutdown();
         }
     }
 
     private static List<String> commands(String address) {
         return Stream.of(
-                        "topic create " + TOPIC,
+                        "topic create " + TOPIC + " --partitions 6",
                         "produce " + TOPIC,
                         "consume " + TOPIC + " --group " + TOPIC + " --from-beginning --max-messages " + RECORDS,
                         "topic describe " + TOPIC,
@@ -99,12 +87,6 @@ final class WarmUpCommand implements Callable<Integer> {
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         if (Flotilla.run(in, OutputStream.nullOutputStream(), errors, command.split(" ")) != 0) {
             throw new CommandException("'" + command + "' failed: " + errors.toString(StandardCharsets.UTF_8));
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 
