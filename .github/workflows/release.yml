@@ -51,7 +51,7 @@ jobs:
       - name: Build the image from the archive
         run: |
           tar -C target -xzf "target/release/flotilla-$VERSION.tar.gz"
-          docker buildx build --platform linux/amd64,linux/arm64 --build-arg BUILD_IMAGE=eclipse-temurin:17-jre \
+          docker buildx build --platform linux/amd64,linux/arm64 --build-arg BUILD_IMAGE=eclipse-temurin:25-jre \
             --tag "${IMAGE:-flotilla}:$VERSION" ${IMAGE:+--push} "target/flotilla-$VERSION"
       - name: Publish the files
         if: vars.RELEASE_PUBLISH == 'true'

@@ -34,7 +34,7 @@ public final class DockerImages {
 
     /** Returns the name of an image with Java and bash. {@code FLOTILLA_BASE_IMAGE} names a local one, where none can be pulled. */
     static String base() {
-        String base = System.getenv().getOrDefault("FLOTILLA_BASE_IMAGE", "eclipse-temurin:17-jre");
+        String base = System.getenv().getOrDefault("FLOTILLA_BASE_IMAGE", "eclipse-temurin:25-jre");
         assumeTrue(Command.of("docker", "version").works(), "no Docker engine answers");
         assumeTrue(
                 Command.of("docker", "image", "inspect", base).works()
