@@ -12,7 +12,6 @@ import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.CommittedReader;
-import io.flotilla.itests.harness.ManualPage;
 import io.flotilla.itests.harness.Program;
 import io.flotilla.itests.harness.SecuredCluster;
 import io.flotilla.itests.harness.TestDirectory;
@@ -32,11 +31,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Follows the MirrorMaker part of {@code docs/start/migration.md} from a real Kafka, with the configuration and the commands that the page has. */
+/** Migrates from a real Kafka with {@code examples/mirrormaker/mm2.properties}, as its comments describe. */
 @Tag("full")
 @ExtendWith(SecuredCluster.Shared.class)
 final class MigrationTest {
-    private static final ManualPage PAGE = new ManualPage("start/migration.md");
+    private static final Path EXAMPLE = Path.of("..", "examples", "mirrormaker", "mm2.properties");
     private static final Path SCRIPT = Path.of("..", "bin", "flotilla").toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String TOPIC = "orders";
@@ -82,7 +81,13 @@ final class MigrationTest {
         produce(flotilla, "after");
         assertThat(consumeBatch(flotilla)).containsExactlyInAnyOrder(Clients.numbered("after", BATCH));
 
-        run(example("topic delete") + example("user delete"));
+        run("""
+                for topic in heartbeats kafka.checkpoints.internal mm2-{configs,offsets,offset-syncs,status}.kafka.internal; do
+                  bin/flotilla topic delete $topic
+                done
+                bin/flotilla acl delete --user mirror
+                bin/flotilla user delete mirror
+                """);
         Await.untilAsserted(
                 () -> assertThat(admin.cli().out("topic list").lines().filter(topic -> !topicsBefore.contains(topic)))
                         .containsExactly(TOPIC));
@@ -124,8 +129,15 @@ final class MigrationTest {
     private Background startMirrorMaker(Clients kafka) throws IOException {
         Files.writeString(
                 directory.resolve("mm2.properties"),
-                example("clusters=").replace("OLD_BROKER", kafka.bootstrap()).replace("NEW_BROKER", admin.bootstrap()));
-        run(example("user create"));
+                Files.readString(EXAMPLE)
+                        .replace("OLD_BROKER", kafka.bootstrap())
+                        .replace("NEW_BROKER", admin.bootstrap()));
+        run("""
+                bin/flotilla user create mirror --out mirror.properties
+                bin/flotilla acl create --user mirror --topic '*' --operation create,alter,read,write,alter_configs
+                bin/flotilla acl create --user mirror --group '*' --operation read
+                sed -n 's/^[a-z]/flotilla.&/p' mirror.properties >> mm2.properties
+                """);
         Command command = Program.of("connect", "org.apache.kafka.connect.mirror.MirrorMaker")
                 .and("mm2.properties")
                 .in(directory);
@@ -142,9 +154,10 @@ final class MigrationTest {
         });
     }
 
-    /** Waits until the page's command shows the Kafka offset of each partition's last record. */
+    /** Waits until the example's command shows the Kafka offset of each partition's last record. */
     private void awaitProgress(Clients kafka) throws Exception {
-        String command = example("--until-end");
+        String command =
+                "bin/flotilla consume mm2-offsets.kafka.internal --from-beginning --until-end --format '%k %s\\n'";
         String[] expected = new String[PARTITIONS];
         for (ConsumerRecord<String, String> record : committed(kafka)) {
             expected[record.partition()] = "\"partition\":%d,\"topic\":\"%s\"}] {\"offset\":%d}"
@@ -172,14 +185,6 @@ final class MigrationTest {
             reader.readToEnd();
             return reader.records(TOPIC);
         }
-    }
-
-    /** Returns the code block about MirrorMaker that has this text. */
-    private static String example(String text) throws IOException {
-        return PAGE.examples("Alternative: MirrorMaker").stream()
-                .filter(block -> block.contains(text))
-                .findFirst()
-                .orElseThrow();
     }
 
     private String run(String commands) {
