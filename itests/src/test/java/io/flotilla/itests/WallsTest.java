@@ -476,7 +476,7 @@ class WallsTest {
                 .check(PRODUCT);
     }
 
-    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate, the verifier and the client of tokens, the HTTP server, the memory plan and the codes of ACLs. */
+    /** There is one way in: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate, the verifier and the client of tokens, the HTTP server, the memory plan and the codes of ACLs. */
     @Test
     void theConsoleIsAClient() {
         noClasses()
