@@ -1,5 +1,6 @@
 package io.flotilla.sim.world;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.flotilla.broker.env.ClientTurns;
 import io.flotilla.broker.env.EventLoop;
 import java.util.ArrayDeque;
@@ -91,8 +92,11 @@ final class SimLoop implements EventLoop {
 
     @Override
     public Timer schedule(Runnable task, long delayMs) {
-        EventQueue.Event event = world.after(process.trueDuration(delayMs * SimWorld.MILLIS), () -> runNow(task));
-        return event::cancel;
+        // A task that is due may still wait for its turn when it is cancelled.
+AtomicBoolean cancelled = new AtomicBoolean();
+Runnable unlessCancelled = () -> { if (!cancelled.get()) { task.run(); } };
+EventQueue.Event event = world.after(process.trueDuration(delayMs * SimWorld.MILLIS), () -> runNow(unlessCancelled));
+return () -> { cancelled.set(true); event.cancel(); };
     }
 
     /** Plans a turn, unless one is planned or the process is halted. */
