@@ -348,7 +348,7 @@ public final class Oracle implements ClientOracle {
         if (!decides.test(has)
                 && !world.excuse(
                         Excuse.VANISHED_REPLICA,
-                        decides.test(has.or(node -> intactReplica(node, leader.id()) == null)))) {
+                        decides.test(has.or(node -> hasVanished(node, leader.id()))))) {
             world.fail(where(machine, leader) + " commits index " + index + ", which no majority has on disk", null);
         }
     }
@@ -374,7 +374,13 @@ public final class Oracle implements ClientOracle {
         return replica == null || replica.isFailed() || replica.group().core().isForgetful() ? null : replica;
     }
 
-    private static boolean has(Replica replica, long index, int term) {
+    /** A replica on a restored volume learns of that from its peers, and only then meets a leader. */
+private boolean hasVanished(int node, PartitionId partition) {
+    Replica replica = intactReplica(node, partition);
+    return replica == null || (machines.get(node).disk().mayBeOutdated() && replica.leaderId() == RaftCore.NO_NODE);
+}
+
+private static boolean has(Replica replica, long index, int term) {
         if (replica == null) {
             return false;
         }
