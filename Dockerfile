@@ -1,8 +1,8 @@
 # `docker build -t flotilla .` works in a source checkout, which Maven builds, and in an unpacked distribution, which needs no Maven.
 
-# For a checkout: Maven 3.8 or newer and a JDK. For a distribution the base image will do.
-ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17
-# glibc, bash with the usual small tools, and Java 17 or newer, found by JAVA_HOME or on the PATH.
+# For a checkout: Maven 3.10 or newer and a JDK. For a distribution the base image will do.
+ARG BUILD_IMAGE=maven:3.10-eclipse-temurin-25
+# glibc, bash with the usual small tools, and Java 25 or newer, found by JAVA_HOME or on the PATH.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 
 FROM ${BUILD_IMAGE} AS build
@@ -16,7 +16,7 @@ RUN if [ -f pom.xml ]; then \
 FROM ${BASE_IMAGE}
 COPY --from=build /distribution /opt/flotilla
 ENV PATH=/opt/flotilla/bin:${PATH}
-# Quicker starts with this image's Java. From Java 25 on, a new broker also reaches its full speed sooner.
+# Quicker starts with this image's Java.
 RUN flotilla warm-up
 
 # Nobody in particular; a volume or directory mounted for the data must let it write.

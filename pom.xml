@@ -40,39 +40,39 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The same sources give the same bytes: jars carry this time, not the build's. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <netty.version>4.2.22.Final</netty.version>
-    <lz4.version>1.15.0</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <zstd.version>1.6.0-3</zstd.version>
     <snappy.version>1.1.10.13</snappy.version>
-    <pcollections.version>4.0.2</pcollections.version>
-    <re2j.version>1.8</re2j.version>
-    <caffeine.version>3.2.4</caffeine.version>
-    <jackson.version>2.22.4</jackson.version>
+    <pcollections.version>5.0.0</pcollections.version>
+    <re2j.version>1.9</re2j.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <!-- The newest Jackson 2. Avro, Iceberg and Azure's client need it, and Jackson 3 would be a second copy beside it. -->
+    <jackson.version>2.23.1</jackson.version>
     <aws.version>2.59.7</aws.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <avro.version>1.12.2</avro.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <kafka.version>4.4.0</kafka.version>
-    <mock-oauth2.version>3.0.3</mock-oauth2.version>
+    <mock-oauth2.version>6.0.2</mock-oauth2.version>
     <jmh.version>1.37</jmh.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
-    <!-- The last Error Prone that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
     <!-- JUnit tags that plain `mvn verify` leaves out. -->
@@ -82,7 +82,8 @@
     <test.forks>2</test.forks>
     <!-- Test JVMs end before the optimizing compiler has paid for its work. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
-    <test.access/>
+    <!-- As in bin/flotilla. Without these options the JVM warns, and Netty manages memory in another way. -->
+    <test.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.access>
     <test.pages/>
     <!-- The profile "coverage" fills this during the build, so argLine reads it late, with @{}. -->
     <test.agent/>
@@ -178,7 +179,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Netty's leak detection only logs. NoLeaks fails a test in this JVM, and broker processes run with the detection on. -->
             <argLine>@{test.agent} -Xmx1g ${test.jvm} ${test.pages} ${test.access} -Dio.netty.leakDetection.level=disabled -XX:+EnableDynamicAgentLoading -Dflotilla.fork=${surefire.forkNumber}</argLine>
@@ -196,8 +197,8 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
@@ -208,7 +209,7 @@
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
               </includes>
-              <palantirJavaFormat><version>2.80.0</version></palantirJavaFormat>
+              <palantirJavaFormat><version>2.103.0</version></palantirJavaFormat>
               <removeUnusedImports/>
               <trimTrailingWhitespace/>
               <endWithNewline/>
@@ -227,7 +228,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
           <executions>
             <execution>
               <id>choose-packaging</id>
@@ -249,15 +250,15 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>tools</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version><message>Flotilla builds with JDK 17 or newer.</message></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version><message>Flotilla builds with JDK 25 or newer.</message></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -267,14 +268,6 @@
   </build>
 
   <profiles>
-    <!-- As bin/flotilla runs on these JDKs. Without the options they warn, and Netty manages memory in another way. -->
-    <profile>
-      <id>native-access</id>
-      <activation><jdk>[24,)</jdk></activation>
-      <properties>
-        <test.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.access>
-      </properties>
-    </profile>
     <!-- JVMs for other systems refuse this option. -->
     <profile>
       <id>linux</id>
@@ -282,20 +275,23 @@
       <properties><test.pages>-XX:+UseTransparentHugePages</test.pages></properties>
     </profile>
     <!-- Error Prone on all sources and NullAway on main sources, except generated ones and those in .mvn/lint-exempt.properties.
-         Warnings are errors. Only on JDK 17: each newer javac has further warnings, and changes the internals that Error Prone uses.
+         Warnings are errors. Only on JDK 25: each newer javac has further warnings, and changes the internals that Error Prone uses.
          -Dlint.skip turns all of this off. -->
     <profile>
       <id>lint-options</id>
       <activation>
-        <jdk>17</jdk>
+        <jdk>25</jdk>
         <property><name>!lint.skip</name></property>
       </activation>
       <properties>
         <lint.strict>true</lint.strict>
-        <!-- The disabled checks only suggest Error Prone's own annotations, on which Flotilla does not depend. -->
+        <!-- The disabled checks suggest Error Prone's own annotations or Guava's collections, on which Flotilla does not depend.
+             InlineFormatString would move long templates into the code that fills them.
+             SystemConsoleNull describes Java 22 to 24: Java 25 has no console without a terminal. -->
         <errorprone.args>
           -XepExcludedPaths:.*/target/generated-(test-)?sources/.*|.*/src/(main|test)/java/(${lint.exempt})[.]java
           -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF
+          -Xep:MixedMutabilityReturnType:OFF -Xep:InlineFormatString:OFF -Xep:SystemConsoleNull:OFF
           -XepOpt:NullAway:AnnotatedPackages=io.flotilla
         </errorprone.args>
         <!-- UnannotatedSubPackages matches whole class names; UnannotatedClasses would match every name that starts with one. -->
@@ -328,7 +324,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
+            <version>1.5.0</version>
             <executions>
               <execution>
                 <id>lint-exempt</id>

@@ -11,8 +11,9 @@ updates:
     ignore:
       # The version under test changes together with the protocol.
       - dependency-name: "org.apache.kafka:*"
-      # Later versions do not run on JDK 17.
-      - dependency-name: "com.google.errorprone:*"
+      # Version 3 needs Jackson 3.
+      - dependency-name: "com.networknt:json-schema-validator"
+        update-types: [version-update:semver-major]
 
   # The image's bases, in base-images.Dockerfile.
   - package-ecosystem: docker

@@ -1,6 +1,6 @@
 @echo off
 rem Runs Flotilla on Windows, from a distribution or from a checkout that Maven has built.
-rem   JAVA_HOME       the Java to run with (17 or newer); else the java on PATH
+rem   JAVA_HOME       the Java to run with (25 or newer); else the java on PATH
 rem   FLOTILLA_HEAP   heap of a broker, such as 1g (default: 512m)
 rem   FLOTILLA_OPTS   more options for the JVM
 setlocal DisableDelayedExpansion
@@ -24,7 +24,7 @@ rem bin/flotilla gives the reasons for these options.
 if not defined FLOTILLA_HEAP set "FLOTILLA_HEAP=512m"
 set "options=-Xmx256m -XX:TieredStopAtLevel=1 -Dflotilla.log.level=WARN"
 if "%~1"=="start" set "options=-Xmx%FLOTILLA_HEAP% -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled"
-set "access=--add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true --enable-native-access=ALL-UNNAMED"
+set "access=--add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 
 set "CLASSPATH=%jars%\*"
 "%java%" %options% %access% "-Dflotilla.home=%root%" %FLOTILLA_OPTS% io.flotilla.broker.cli.Flotilla %*

@@ -30,7 +30,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Check that the tag names the version
         run: |
           grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml

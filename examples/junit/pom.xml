@@ -8,10 +8,10 @@
   <description>Tests with Flotilla's test kit. Install the kit first; see docs/start/testkit.md.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Spring Boot chooses the versions of JUnit and kafka-clients. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-kafka.group>org.springframework.boot</spring-kafka.group>
     <spring-kafka.artifact>spring-boot-starter-kafka</spring-kafka.artifact>
   </properties>
@@ -59,7 +59,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

@@ -52,7 +52,8 @@
       </exclusions>
     </dependency>
     <!-- Okio declares a newer version than Wire, which brings both. -->
-    <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.1.21</version></dependency>
+    <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.5.0</version></dependency>
+    <!-- From version 3 on, it needs Jackson 3. -->
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>

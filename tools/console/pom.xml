@@ -12,7 +12,6 @@
   <name>Flotilla: console</name>
 
   <properties>
-    <!-- Later versions of the plugin need Maven 3.9. -->
     <jte.version>3.2.5</jte.version>
   </properties>
 

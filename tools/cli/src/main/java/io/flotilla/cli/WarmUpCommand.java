@@ -31,14 +31,15 @@ import picocli.CommandLine.Option;
             "Write the class archive that makes brokers and commands start faster.",
             "",
             "The first start does this by itself if it may write to the installation. Otherwise run this command once as the"
-                    + " installation's owner. It runs three brokers, the usual commands and a short load on temporary data."
+                    + " installation's owner. It runs three brokers, the usual commands and a load on temporary data."
++ " Only the command also stores profiles of methods, so run it before a production broker first starts."
         })
 final class WarmUpCommand implements Callable<Integer> {
     private static final String TOPIC = "warm-up";
     private static final int RECORDS = 1000;
     private static final int TIMEOUT_MS = 30_000;
 
-    /** The launcher sets this if the JVM's archive also holds profiles of methods. */
+    /** The launcher sets this when the user runs this command, but not at a first start, which should not wait that long. */
     @Option(
             names = "--method-profiles",
             hidden = true,

@@ -165,7 +165,6 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // null without a terminal on Java 17
     private String password(@Nullable Path file) throws IOException {
         Console console = System.console();
         String password;
@@ -173,7 +172,7 @@ public final class UserCommand implements Runnable {
             try (BufferedReader reader = Files.newBufferedReader(file)) {
                 password = reader.readLine();
             }
-        } else if (console != null) {
+        } else if (console != null && console.isTerminal()) {
             char[] typed = console.readPassword("Password: ");
             password = typed == null ? null : new String(typed);
         } else {

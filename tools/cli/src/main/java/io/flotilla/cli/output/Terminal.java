@@ -12,7 +12,6 @@ import org.jspecify.annotations.NullMarked;
 
 /** The user at the keyboard, if there is one. */
 @NullMarked
-@SuppressWarnings("SystemConsoleNull") // Java 17 has no other way to tell.
 public final class Terminal {
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
 
@@ -21,15 +20,7 @@ public final class Terminal {
     /** Whether standard input and output are both a terminal. */
     public static boolean isPresent() {
         Console console = System.console();
-        if (console == null) {
-            return false;
-        }
-        try {
-            // Java 22 to 24 return a console also for a pipe.
-            return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     /**
