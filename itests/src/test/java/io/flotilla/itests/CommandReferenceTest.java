@@ -59,9 +59,10 @@ class CommandReferenceTest {
             assertThat(command.usageMessage().description())
                     .as("description of %s", name)
                     .isNotEmpty();
-            assertThat(command.args()).allSatisfy(argument -> assertThat(argument.description())
-                    .as("description of %s in %s", argument, name)
-                    .isNotEmpty());
+            assertThat(command.args())
+                    .allSatisfy(argument -> assertThat(argument.description())
+                            .as("description of %s in %s", argument, name)
+                            .isNotEmpty());
             assertThat(help.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
             if (!isGroup(command)) {
                 assertThat(help).as("add a line for %s to examples.txt", name).contains("Examples:");

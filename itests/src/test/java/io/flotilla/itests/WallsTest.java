@@ -623,9 +623,10 @@ class WallsTest {
 
     @Test
     void everyPackageSaysWhatLivesInIt() {
-        assertThat(SOURCES).isNotEmpty().allSatisfy(source -> assertThat(
-                        source.path().resolveSibling("package-info.java"))
-                .exists());
+        assertThat(SOURCES)
+                .isNotEmpty()
+                .allSatisfy(source -> assertThat(source.path().resolveSibling("package-info.java"))
+                        .exists());
         assertThat(containing("^package [\\w.]+;\\s*$").stream().filter(path -> path.endsWith("package-info.java")))
                 .as("package-info without a docstring")
                 .isEmpty();

@@ -146,9 +146,10 @@ class AbortFilesTest extends TransactionalLog {
         Path segment = SegmentFiles.log(fixture.path(), 5);
         fixture.disk.flip(segment, 65, 1);
         assertThat(fixture.await(fetch(0))).isInstanceOf(ReadResult.Unavailable.class);
-        assertThat(fixture.await(fetch(0))).isInstanceOfSatisfying(ReadResult.Damaged.class, damaged -> assertThat(
-                        damaged.damage().file())
-                .isEqualTo(segment));
+        assertThat(fixture.await(fetch(0)))
+                .isInstanceOfSatisfying(
+                        ReadResult.Damaged.class,
+                        damaged -> assertThat(damaged.damage().file()).isEqualTo(segment));
 
         fixture.disk.flip(segment, 65, 1);
         assertThat(readCommitted()).containsExactly("b=committed");

@@ -135,8 +135,9 @@ class AcceptedLossesTest extends RecoveryFixture {
         assertThat(refused()).isEqualTo(new Remains(13, 11, 11));
         fixture.acceptsLosses = true;
         assertThat(fixture.tryOpen())
-                .isInstanceOfSatisfying(OpenResult.Damaged.class, damaged -> assertThat(damaged.canBeSetAside())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        OpenResult.Damaged.class,
+                        damaged -> assertThat(damaged.canBeSetAside()).isTrue());
         fixture.directory.abandon();
     }
 

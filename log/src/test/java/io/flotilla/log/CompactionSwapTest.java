@@ -380,8 +380,9 @@ class CompactionSwapTest extends CompactedLog {
         DamagedSpot spot = new DamagedSpot(0, 0, Long.MAX_VALUE, 1, 0, 1, 2);
         ByteBuf peers = record("a", "1", fixture.now);
         assertThat(fixture.await(fixture.log.repairs().repair(spot, peers)))
-                .isInstanceOfSatisfying(RepairResult.Refused.class, refused -> assertThat(refused.toString())
-                        .contains("compacted"));
+                .isInstanceOfSatisfying(
+                        RepairResult.Refused.class,
+                        refused -> assertThat(refused.toString()).contains("compacted"));
         assertThat(peers.refCnt()).isZero();
         assertThat(records()).isEqualTo(compacted);
     }
@@ -459,8 +460,9 @@ class CompactionSwapTest extends CompactedLog {
         crashed.disk.delete(SegmentFiles.log(crashed.path(), 0));
 
         assertThat(crashed.tryOpen())
-                .isInstanceOfSatisfying(OpenResult.Damaged.class, damaged -> assertThat(damaged.spot())
-                        .isNull());
+                .isInstanceOfSatisfying(
+                        OpenResult.Damaged.class,
+                        damaged -> assertThat(damaged.spot()).isNull());
     }
 
     /** The older snapshot ends in the middle of a segment whose batches have moved since. */

@@ -339,14 +339,22 @@ final class LogWorkload {
         long timestamp = random.nextInt(latestMs + 1);
         compareWhenDone(
                 fixture.log.findByTimestamp(timestamp, limit),
-                (found, failure) -> compareFound(found, failure, from, start -> records.stream()
-                        .filter(record -> record.offset() >= start && record.timestamp() >= timestamp)
-                        .findFirst()));
+                (found, failure) -> compareFound(
+                        found,
+                        failure,
+                        from,
+                        start -> records.stream()
+                                .filter(record -> record.offset() >= start && record.timestamp() >= timestamp)
+                                .findFirst()));
         compareWhenDone(
                 fixture.log.findMaxTimestamp(limit),
-                (found, failure) -> compareFound(found, failure, from, start -> records.stream()
-                        .filter(record -> record.offset() >= start)
-                        .reduce((first, second) -> second.timestamp() > first.timestamp() ? second : first)));
+                (found, failure) -> compareFound(
+                        found,
+                        failure,
+                        from,
+                        start -> records.stream()
+                                .filter(record -> record.offset() >= start)
+                                .reduce((first, second) -> second.timestamp() > first.timestamp() ? second : first)));
     }
 
     /** @param from where the log began when this was asked for; it may have moved since */

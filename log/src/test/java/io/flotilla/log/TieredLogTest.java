@@ -173,9 +173,10 @@ class TieredLogTest {
             leader.disk.delete(SegmentFiles.log(leader.path(), base));
         }
 
-        assertThat(leader.tryOpen()).isInstanceOfSatisfying(OpenResult.Damaged.class, damaged -> assertThat(
-                        damaged.damage().reason())
-                .contains("object store"));
+        assertThat(leader.tryOpen())
+                .isInstanceOfSatisfying(
+                        OpenResult.Damaged.class,
+                        damaged -> assertThat(damaged.damage().reason()).contains("object store"));
     }
 
     /** KAFKA-15351. */

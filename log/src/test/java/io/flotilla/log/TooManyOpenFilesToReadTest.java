@@ -52,8 +52,10 @@ class TooManyOpenFilesToReadTest extends TooManyOpenFilesFixture {
             return true;
         }
         assertThat(result)
-                .isInstanceOfSatisfying(ReadResult.Unavailable.class, unavailable -> assertThat(unavailable.cause())
-                        .hasMessageContaining("Raise the limit of open files"));
+                .isInstanceOfSatisfying(
+                        ReadResult.Unavailable.class,
+                        unavailable ->
+                                assertThat(unavailable.cause()).hasMessageContaining("Raise the limit of open files"));
         return false;
     }
 

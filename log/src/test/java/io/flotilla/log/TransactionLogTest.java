@@ -223,10 +223,11 @@ class TransactionLogTest extends TransactionalLog {
         List<Fact> facts = new ArrayList<>();
         new Dump(fixture.disk, true, (dumped, record) -> false, facts::add).directory(fixture.path());
         assertThat(facts).filteredOn(fact -> fact.kind().equals("record")).hasSize(2);
-        assertThat(facts).anySatisfy(fact -> assertThat(fact.fields())
-                .containsEntry("baseOffset", 1L)
-                .containsEntry("marker", "ABORT")
-                .containsEntry("coordinatorEpoch", 5));
+        assertThat(facts)
+                .anySatisfy(fact -> assertThat(fact.fields())
+                        .containsEntry("baseOffset", 1L)
+                        .containsEntry("marker", "ABORT")
+                        .containsEntry("coordinatorEpoch", 5));
         assertThat(facts)
                 .filteredOn(fact -> fact.kind().endsWith("-transaction"))
                 .extracting(fact -> fact.kind() + " " + fact.fields().get("firstOffset"))

@@ -89,8 +89,9 @@ public final class RebuildSimulation {
             writeEverywhere(RECORD_BYTES);
         }
         script.pass(3_000);
-        cluster.all().forEach(broker -> broker.disk()
-                .resize((long) (broker.disk().usedBytes() / random.nextDouble(0.6, 0.78))));
+        cluster.all()
+                .forEach(broker ->
+                        broker.disk().resize((long) (broker.disk().usedBytes() / random.nextDouble(0.6, 0.78))));
         lost.kill();
         watchDisks(1_000 + random.nextInt(5_000));
         SimBroker restarted = survivors.get(random.nextInt(survivors.size()));

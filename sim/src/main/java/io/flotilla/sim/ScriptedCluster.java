@@ -100,9 +100,10 @@ public class ScriptedCluster {
     }
 
     void configure(IncrementalAlterConfigsRequest request) {
-        insist(request, IncrementalAlterConfigsResponse.class, response -> response.responses()
-                .get(0)
-                .errorCode());
+        insist(
+                request,
+                IncrementalAlterConfigsResponse.class,
+                response -> response.responses().get(0).errorCode());
     }
 
     /** Asks the brokers in turn, until one succeeds. */

@@ -224,9 +224,10 @@ public final class CalmCluster {
                 .topics(List.of(topic))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(ask(
+                        create,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 

@@ -63,10 +63,12 @@ class LaggingCoordinatorTest {
                 FindCoordinatorRequest.builder().coordinatorKeys(List.of(group)).build();
         int found;
         do {
-            found = cluster.await(
-                    cluster.call(3, find, 6, FindCoordinatorResponse.class, answer -> answer.coordinators()
-                            .get(0)
-                            .nodeId()));
+            found = cluster.await(cluster.call(
+                    3,
+                    find,
+                    6,
+                    FindCoordinatorResponse.class,
+                    answer -> answer.coordinators().get(0).nodeId()));
         } while (found < 0);
         return found;
     }
@@ -89,9 +91,11 @@ class LaggingCoordinatorTest {
                         .build()))
                 .timeoutMs(5_000)
                 .build();
-        assertDone(create, 7, CreateTopicsResponse.class, answer -> answer.topics()
-                .get(0)
-                .errorCode());
+        assertDone(
+                create,
+                7,
+                CreateTopicsResponse.class,
+                answer -> answer.topics().get(0).errorCode());
     }
 
     private void makeAgainUnnoticed() {
@@ -100,9 +104,11 @@ class LaggingCoordinatorTest {
                 .topicNames(List.of("t"))
                 .timeoutMs(5_000)
                 .build();
-        assertDone(delete, 5, DeleteTopicsResponse.class, answer -> answer.responses()
-                .get(0)
-                .errorCode());
+        assertDone(
+                delete,
+                5,
+                DeleteTopicsResponse.class,
+                answer -> answer.responses().get(0).errorCode());
         create();
         assertThat(cluster.image(coordinator).topic("t").id())
                 .isNotEqualTo(cluster.image(third).topic("t").id());
@@ -137,13 +143,18 @@ class LaggingCoordinatorTest {
                                 .build()))
                         .build()))
                 .build();
-        return cluster.call(coordinator, request, VERSION, OffsetFetchResponse.class, answer -> answer.groups()
-                .get(0)
-                .topics()
-                .get(0)
-                .partitions()
-                .get(0)
-                .committedOffset());
+        return cluster.call(
+                coordinator,
+                request,
+                VERSION,
+                OffsetFetchResponse.class,
+                answer -> answer.groups()
+                        .get(0)
+                        .topics()
+                        .get(0)
+                        .partitions()
+                        .get(0)
+                        .committedOffset());
     }
 
     @Test

@@ -174,9 +174,11 @@ class QuietHoursTest {
                 FindCoordinatorRequest.builder().coordinatorKeys(List.of(group)).build();
         int found = -1;
         while (found < 0) {
-            found = ask(1, request, FindCoordinatorResponse.class, answer -> answer.coordinators()
-                    .get(0)
-                    .nodeId());
+            found = ask(
+                    1,
+                    request,
+                    FindCoordinatorResponse.class,
+                    answer -> answer.coordinators().get(0).nodeId());
         }
         return found;
     }
@@ -214,13 +216,17 @@ class QuietHoursTest {
                                 .build()))
                         .build()))
                 .build();
-        return ask(coordinator(group), request, OffsetFetchResponse.class, answer -> answer.groups()
-                .get(0)
-                .topics()
-                .get(0)
-                .partitions()
-                .get(0)
-                .committedOffset());
+        return ask(
+                coordinator(group),
+                request,
+                OffsetFetchResponse.class,
+                answer -> answer.groups()
+                        .get(0)
+                        .topics()
+                        .get(0)
+                        .partitions()
+                        .get(0)
+                        .committedOffset());
     }
 
     private List<Replica> replicas() {

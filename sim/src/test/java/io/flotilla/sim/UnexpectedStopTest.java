@@ -48,9 +48,11 @@ class UnexpectedStopTest {
                         Seeds.options(1),
                         variant,
                         new RestorePlan(3, Copies.DISTANT_SNAPSHOTS, Store.NOTHING, false, Undo.NEVER))),
-        LOST_CLUSTER(2, variant -> LostClusterSimulation.run(
-                        Seeds.options(1), variant, new LostClusterSimulation.Plan(1, Store.BACKUPS, false))
-                .result()),
+        LOST_CLUSTER(
+                2,
+                variant -> LostClusterSimulation.run(
+                                Seeds.options(1), variant, new LostClusterSimulation.Plan(1, Store.BACKUPS, false))
+                        .result()),
         FAILOVER(
                 3,
                 variant -> FailoverSimulation.run(

@@ -34,10 +34,11 @@ final class Partitions {
         CreateTopicsRequest request =
                 CreateTopicsRequest.builder().topics(topics).timeoutMs(0).build();
         Broker broker = cluster.reachable().get(0);
-        Waits.until(() -> "the topics to be created", () -> answer(
-                        BrokerTestHooks.client(broker).<CreateTopicsResponse>ask(ApiKey.CREATE_TOPICS, request))
-                .filter(response -> response.topics().stream().allMatch(Partitions::exists))
-                .isPresent());
+        Waits.until(
+                () -> "the topics to be created",
+                () -> answer(BrokerTestHooks.client(broker).<CreateTopicsResponse>ask(ApiKey.CREATE_TOPICS, request))
+                        .filter(response -> response.topics().stream().allMatch(Partitions::exists))
+                        .isPresent());
         for (CreateTopicsRequest.Topic topic : topics) {
             Waits.until(() -> "topic " + topic.name(), () -> broker.image().topic(topic.name()) != null);
             for (int partition = 0; partition < topic.numPartitions(); partition++) {

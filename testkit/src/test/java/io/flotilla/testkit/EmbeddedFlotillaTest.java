@@ -120,8 +120,9 @@ class EmbeddedFlotillaTest {
     }
 
     private static void assertClosed(int count) {
-        assertThat(GIVEN).hasSize(count).allSatisfy(cluster -> assertThatIllegalStateException()
-                .isThrownBy(() -> cluster.kill(1)));
+        assertThat(GIVEN)
+                .hasSize(count)
+                .allSatisfy(cluster -> assertThatIllegalStateException().isThrownBy(() -> cluster.kill(1)));
     }
 
     private static List<Throwable> failures(Class<?> sample) {

@@ -64,9 +64,11 @@ public final class Leaders {
     private void awaitAll(String topic, String problem, Predicate<TopicPartitionInfo> condition) {
         poll(
                 "some partitions of " + topic + " " + problem,
-                () -> admin.describeTopics(List.of(topic)).allTopicNames().thenApply(topics -> topics.values().stream()
-                        .flatMap(description -> description.partitions().stream())
-                        .allMatch(condition)));
+                () -> admin.describeTopics(List.of(topic))
+                        .allTopicNames()
+                        .thenApply(topics -> topics.values().stream()
+                                .flatMap(description -> description.partitions().stream())
+                                .allMatch(condition)));
     }
 
     /** Waits until every partition's leader answers with its offsets. Kafka names a leader before that broker has created the log. */

@@ -18,12 +18,11 @@ final class ServerProperties {
      */
     static String of(SystemUnderTest system, int id, List<Integer> ports, List<Integer> otherPorts, Path data) {
         String own = system.isFlotilla() ? flotilla(id, ports, otherPorts) : kafka(id, ports, otherPorts);
-        String variant =
-                switch (system) {
-                    case FLOTILLA, FLOTILLA_OTHER, KAFKA, BARE_DURABLE -> "";
-                    case FLOTILLA_WRITE_CACHING -> "write.caching=true\n";
-                    case KAFKA_FSYNC -> "log.flush.interval.messages=1\n";
-                };
+        String variant = switch (system) {
+            case FLOTILLA, FLOTILLA_OTHER, KAFKA, BARE_DURABLE -> "";
+            case FLOTILLA_WRITE_CACHING -> "write.caching=true\n";
+            case KAFKA_FSYNC -> "log.flush.interval.messages=1\n";
+        };
         return """
                 node.id=%d
                 log.dirs=%s

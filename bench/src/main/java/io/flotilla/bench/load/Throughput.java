@@ -66,15 +66,21 @@ final class Throughput {
     static Map<String, Double> produce(Target target, String topic, int recordBytes, long fullRecords)
             throws IOException {
         long records = target.scaled(fullRecords, LEAST_RECORDS);
-        return untilSettled(target, topic, (double) records * recordBytes, () -> target.tools()
-                .produce(topic, records, asFastAsItGoes(recordBytes)));
+        return untilSettled(
+                target,
+                topic,
+                (double) records * recordBytes,
+                () -> target.tools().produce(topic, records, asFastAsItGoes(recordBytes)));
     }
 
     static Map<String, Double> produceCompressed(Target target, String codec) throws IOException {
         String topic = "bench-" + codec;
         long records = target.scaled(RECORDS, LEAST_RECORDS);
-        return untilSettled(target, topic, (double) records * Payloads.BYTES, () -> target.tools()
-                .produceCompressed(topic, records, asFastAsItGoes(Payloads.BYTES), codec));
+        return untilSettled(
+                target,
+                topic,
+                (double) records * Payloads.BYTES,
+                () -> target.tools().produceCompressed(topic, records, asFastAsItGoes(Payloads.BYTES), codec));
     }
 
     /** Produces half as many records in each run as {@link Consuming} then reads. */

@@ -383,14 +383,13 @@ public enum Workload {
 
     /** When a comparison gives it up: about three times what it takes on two cores. */
     public Duration bound(double scale) {
-        int minutes =
-                switch (this) {
-                    case TRANSACTIONS_1, TRANSACTIONS_16, SHARE_8, VOLUME_2K -> 4;
-                    case SERVICES_50, IDLE_1000, FAILOVER, CONSUME_1K, SPREAD_300, TOPICS_SERIES -> 6;
-                    case LATENCY_FRACTIONS, PARTITIONS_50K, PARTITIONS_100K -> 20;
-                    case TOPICS_30K -> 60;
-                    default -> 10;
-                };
+        int minutes = switch (this) {
+            case TRANSACTIONS_1, TRANSACTIONS_16, SHARE_8, VOLUME_2K -> 4;
+            case SERVICES_50, IDLE_1000, FAILOVER, CONSUME_1K, SPREAD_300, TOPICS_SERIES -> 6;
+            case LATENCY_FRACTIONS, PARTITIONS_50K, PARTITIONS_100K -> 20;
+            case TOPICS_30K -> 60;
+            default -> 10;
+        };
         return Duration.ofMinutes(Math.round(minutes * Math.max(1, 2 * scale)));
     }
 

@@ -152,9 +152,10 @@ public final class ComparisonReport {
             page.append("\n![Latency against offered load](benchmarks/%s.svg)\n".formatted(part));
         }
         tables().forEach(table -> page.append('\n').append(table.markdown()));
-        control().ifPresent(table -> page.append(
-                        "\nWhat disturbed the measurements, with the systems in the same order:\n\n")
-                .append(table.markdown()));
+        control()
+                .ifPresent(table -> page.append(
+                                "\nWhat disturbed the measurements, with the systems in the same order:\n\n")
+                        .append(table.markdown()));
         if (!setting("resumed").isEmpty()) {
             page.append("\nThe run was resumed for %s.\n".formatted(setting("resumed")));
         }

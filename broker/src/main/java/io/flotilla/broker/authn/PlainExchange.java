@@ -40,9 +40,11 @@ final class PlainExchange implements SaslExchange {
 
     /** Checks passwords against the cluster's SCRAM credentials, which takes a key derivation. */
     static PlainExchange against(Supplier<Optional<ScramUsers>> users, LoginWorkers workers) {
-        return new PlainExchange(true, (message, address) -> users.get()
-                .map(known -> workers.submit(address, () -> derive(message, known)))
-                .orElse(completedFuture(ScramExchange.NOT_LOADED)));
+        return new PlainExchange(
+                true,
+                (message, address) -> users.get()
+                        .map(known -> workers.submit(address, () -> derive(message, known)))
+                        .orElse(completedFuture(ScramExchange.NOT_LOADED)));
     }
 
     @Override

@@ -44,8 +44,9 @@ public final class BalanceQueries {
 
     /** Plans a rebalance, and starts it unless the request is a dry run. */
     public CompletableFuture<RebalanceResponse> rebalance(RebalanceRequest request, Predicate<String> visible) {
-        return compute(true, situation -> new BalanceReport(situation, visible, request.maxMoves())
-                        .plan(request.unpin()))
+        return compute(
+                        true,
+                        situation -> new BalanceReport(situation, visible, request.maxMoves()).plan(request.unpin()))
                 .thenCompose(planned -> controller.run(
                         machine -> machine.balance().requestRebalance(request.dryRun(), request.unpin(), planned)));
     }

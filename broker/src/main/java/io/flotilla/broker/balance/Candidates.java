@@ -100,9 +100,11 @@ public final class Candidates {
                         dir.usableBytes(),
                         !dir.isSlow()
                                 && fitness.verdictOf(broker).in(dir.logDir()).isFit());
-                dir.topics().forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> !partition.isFutureKey())
-                        .forEach(partition -> grades.put(topic.name() + "-" + partition.partitionIndex(), grade)));
+                dir.topics()
+                        .forEach(topic -> topic.partitions().stream()
+                                .filter(partition -> !partition.isFutureKey())
+                                .forEach(partition ->
+                                        grades.put(topic.name() + "-" + partition.partitionIndex(), grade)));
                 // The response does not say where the metadata log is, so the worst directory counts.
                 grades.merge(METADATA, grade, (one, other) -> one.compareTo(other) > 0 ? one : other);
             }

@@ -111,9 +111,11 @@ public final class CoordinatorPlacement {
             return completedFuture(true);
         }
         return brokers.ask(from)
-                .thenCombine(brokers.ask(to), (source, target) -> find(source, topic.name())
-                        .flatMap(here -> find(target, topic.name()).map(there -> fits(here, partition, there)))
-                        .orElse(true))
+                .thenCombine(
+                        brokers.ask(to),
+                        (source, target) -> find(source, topic.name())
+                                .flatMap(here -> find(target, topic.name()).map(there -> fits(here, partition, there)))
+                                .orElse(true))
                 .exceptionally(failure -> false);
     }
 

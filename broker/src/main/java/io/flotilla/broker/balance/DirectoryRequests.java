@@ -47,13 +47,13 @@ public final class DirectoryRequests {
         List<CompletableFuture<Void>> calls = new ArrayList<>();
         placements.stream()
                 .collect(groupingBy(Placement::brokerId, TreeMap::new, toList()))
-                .forEach((broker, own) -> calls.add(
-                        ask.all(List.of(broker), ApiKey.ALTER_REPLICA_LOG_DIRS, request(own, image), TIMEOUT_MS)
-                                .thenAccept(answers -> {
-                                    if (answers.isEmpty()) {
-                                        own.forEach(placement -> unanswered.add(placement.id()));
-                                    }
-                                })));
+                .forEach((broker, own) -> calls.add(ask.all(
+                                List.of(broker), ApiKey.ALTER_REPLICA_LOG_DIRS, request(own, image), TIMEOUT_MS)
+                        .thenAccept(answers -> {
+                            if (answers.isEmpty()) {
+                                own.forEach(placement -> unanswered.add(placement.id()));
+                            }
+                        })));
         return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).thenApply(done -> unanswered);
     }
 

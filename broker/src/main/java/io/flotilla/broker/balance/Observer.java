@@ -90,10 +90,12 @@ public final class Observer {
                 .filter(id -> view.isAlive(id) && image.balance().stateOf(id) == BrokerState.ACTIVE)
                 .filter(id -> !fitness.unfitBrokers().contains(id))
                 .toList();
-        return VoterSpread.of(image.metadataVoters(), candidates, id -> Optional.ofNullable(
-                        image.brokers().get(id))
-                .map(BrokerInfo::rack)
-                .orElse(""));
+        return VoterSpread.of(
+                image.metadataVoters(),
+                candidates,
+                id -> Optional.ofNullable(image.brokers().get(id))
+                        .map(BrokerInfo::rack)
+                        .orElse(""));
     }
 
     CompletableFuture<Usage> usage(long maxAgeMs) {

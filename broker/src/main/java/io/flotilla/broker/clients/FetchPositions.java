@@ -76,8 +76,9 @@ public final class FetchPositions {
         // Only a write makes the cache weigh an entry again.
         return known != null && partition < known.capacity()
                 ? known
-                : positions.asMap().compute(key, (same, old) -> (old == null ? new Offsets() : old)
-                        .growTo(partition + 1));
+                : positions
+                        .asMap()
+                        .compute(key, (same, old) -> (old == null ? new Offsets() : old).growTo(partition + 1));
     }
 
     /** Notes that an application sent a group's request, to this broker or another. */

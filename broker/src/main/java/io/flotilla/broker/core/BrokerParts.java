@@ -191,9 +191,12 @@ public final class BrokerParts {
         this.cluster = new ClusterIdentity(directories.clusterId(), directories.foundingId());
         this.incarnation = environment.random().newGenerator().nextLong();
         int nodeId = config.nodeId();
-        this.counters =
-                new DirectoryCounters(directories, incarnation, environment.clock(), this::rollbacks, () -> peerLinks()
-                        .publishStamps());
+        this.counters = new DirectoryCounters(
+                directories,
+                incarnation,
+                environment.clock(),
+                this::rollbacks,
+                () -> peerLinks().publishStamps());
         PeerIdentity identity = new PeerIdentity(
                 nodeId,
                 incarnation,

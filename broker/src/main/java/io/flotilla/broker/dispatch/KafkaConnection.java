@@ -364,9 +364,10 @@ final class KafkaConnection implements ConnectionHandler {
                 () -> closed,
                 reply -> throttle.answered(exchange, steer(exchange, context, reply)),
                 nanos -> connection.loop().dispatch(() -> throttle.addWork(nanos)));
-        dispatcher.largeRequests().answer(request, peer).whenComplete((reply, failure) -> connection
-                .loop()
-                .dispatch(() -> {
+        dispatcher
+                .largeRequests()
+                .answer(request, peer)
+                .whenComplete((reply, failure) -> connection.loop().dispatch(() -> {
                     if (closed) {
                         // The handler may have started after the first call, and opened a session.
                         dispatcher.table().disconnected(id);

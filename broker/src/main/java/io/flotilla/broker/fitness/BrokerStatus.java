@@ -13,9 +13,10 @@ import java.util.List;
 record BrokerStatus(long incarnation, long startedMs, Verdict verdict, List<Link> links) {
     static BrokerStatus of(BrokerStatusResponse response) {
         List<Problem> problems = new ArrayList<>();
-        response.problems().forEach(problem -> Reason.of(problem.reason())
-                .ifPresent(reason -> problems.add(
-                        new Problem(reason, problem.directory(), problem.detail(), problem.recovering()))));
+        response.problems()
+                .forEach(problem -> Reason.of(problem.reason())
+                        .ifPresent(reason -> problems.add(
+                                new Problem(reason, problem.directory(), problem.detail(), problem.recovering()))));
         return new BrokerStatus(response.incarnation(), response.startedMs(), new Verdict(problems), response.links());
     }
 

@@ -89,14 +89,15 @@ public final class FailoverRewinds {
     }
 
     private Stream<Entry> entries(String groupId, Set<UUID> topics) {
-        return Stream.ofNullable(groups.get(groupId)).flatMap(group -> group.offsets.topics().entrySet().stream()
-                .flatMap(topic -> topic.getValue().entrySet().stream()
-                        .filter(partition ->
-                                topics.contains(partition.getValue().topicId()))
-                        .map(partition -> new Entry(
-                                topic.getKey(),
-                                partition.getKey(),
-                                partition.getValue(),
-                                group.offsets.safeOffset(topic.getKey(), partition.getKey())))));
+        return Stream.ofNullable(groups.get(groupId))
+                .flatMap(group -> group.offsets.topics().entrySet().stream()
+                        .flatMap(topic -> topic.getValue().entrySet().stream()
+                                .filter(partition ->
+                                        topics.contains(partition.getValue().topicId()))
+                                .map(partition -> new Entry(
+                                        topic.getKey(),
+                                        partition.getKey(),
+                                        partition.getValue(),
+                                        group.offsets.safeOffset(topic.getKey(), partition.getKey())))));
     }
 }

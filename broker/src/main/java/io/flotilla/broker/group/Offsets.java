@@ -360,9 +360,11 @@ final class Offsets {
     /** Tombstones for everything the group has committed, and for the group. */
     List<MachineRecord> forgetGroup(Group group) {
         List<MachineRecord> records = new ArrayList<>();
-        group.offsets.topics().forEach((topic, partitions) -> partitions
-                .keySet()
-                .forEach(partition -> records.add(GroupRecords.offsetTombstone(group.id, topic, partition))));
+        group.offsets
+                .topics()
+                .forEach((topic, partitions) -> partitions
+                        .keySet()
+                        .forEach(partition -> records.add(GroupRecords.offsetTombstone(group.id, topic, partition))));
         for (OffsetCommitKey key : pending.keys(group.id)) {
             if (group.offsets.get(key.topic(), key.partition()) == null) {
                 records.add(GroupRecords.offsetTombstone(group.id, key.topic(), key.partition()));

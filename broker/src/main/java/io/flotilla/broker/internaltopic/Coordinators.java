@@ -309,10 +309,11 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
     }
 
     private void tellAll(Consumer<S> event) {
-        slots.values().forEach(slot -> slot.host().execute(machine -> {
-            event.accept(machine);
-            return Outcome.read(null);
-        }));
+        slots.values()
+                .forEach(slot -> slot.host().execute(machine -> {
+                    event.accept(machine);
+                    return Outcome.read(null);
+                }));
     }
 
     /** Requests the topic's creation, without waiting for it. */

@@ -57,12 +57,13 @@ public final class CommitReader {
 
     /** Lists the groups, the most recently used first. Completes on any thread. Fails while a group coordinator loads. */
     CompletableFuture<List<GroupActivity>> list() {
-        return groups.readAll(GroupMachine::activity).thenApply(all -> all.stream()
-                .flatMap(List::stream)
-                .sorted(Comparator.comparingLong(GroupActivity::lastUsedMs)
-                        .reversed()
-                        .thenComparing(GroupActivity::groupId))
-                .toList());
+        return groups.readAll(GroupMachine::activity)
+                .thenApply(all -> all.stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparingLong(GroupActivity::lastUsedMs)
+                                .reversed()
+                                .thenComparing(GroupActivity::groupId))
+                        .toList());
     }
 
     /**
@@ -70,9 +71,14 @@ public final class CommitReader {
      * broker coordinates all of the groups; leaves out share groups whose state is unavailable.
      */
     CompletableFuture<Void> read(List<String> ids, Scope scope, Function<List<Commit>, CompletableFuture<Void>> step) {
-        return Futures.inChunks(ids, GROUPS_PER_SLICE, slice -> Futures.gather(slice, id -> readGroup(id, scope))
-                .thenComposeAsync(
-                        all -> step.apply(all.stream().flatMap(List::stream).toList()), loop));
+        return Futures.inChunks(
+                ids,
+                GROUPS_PER_SLICE,
+                slice -> Futures.gather(slice, id -> readGroup(id, scope))
+                        .thenComposeAsync(
+                                all -> step.apply(
+                                        all.stream().flatMap(List::stream).toList()),
+                                loop));
     }
 
     private CompletableFuture<List<Commit>> readGroup(String id, Scope scope) {

@@ -61,11 +61,13 @@ record FirstRecord(long offset, long timestamp) {
             if (chunk.nextOffset() <= start) {
                 return CompletableFuture.completedFuture(notBefore(start));
             }
-            return aborted(replica, chunk, maxBytes).thenCompose(aborted -> chunk.batches().stream()
-                    .filter(batch -> aborted.stream().noneMatch(batch::isIn))
-                    .findFirst()
-                    .map(batch -> CompletableFuture.completedFuture(new FirstRecord(batch.offset(), batch.timestamp())))
-                    .orElseGet(() -> search(replica, chunk.nextOffset(), reads + 1)));
+            return aborted(replica, chunk, maxBytes)
+                    .thenCompose(aborted -> chunk.batches().stream()
+                            .filter(batch -> aborted.stream().noneMatch(batch::isIn))
+                            .findFirst()
+                            .map(batch -> CompletableFuture.completedFuture(
+                                    new FirstRecord(batch.offset(), batch.timestamp())))
+                            .orElseGet(() -> search(replica, chunk.nextOffset(), reads + 1)));
         });
     }
 

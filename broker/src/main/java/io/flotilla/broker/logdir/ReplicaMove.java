@@ -234,15 +234,17 @@ final class ReplicaMove {
         }
         closing = true;
         LogDirectory from = replica.directory();
-        replicas.whileClosed(replica, () -> CompletableFuture.supplyAsync(parts::all, replica.loop())
-                        .thenCompose(all -> inBackground(() -> {
-                            if (from.failure() != null) {
-                                throw new IOException(from.failure().message());
-                            }
-                            move.finish(all);
-                        }))
-                        .thenCompose(finished -> move.adopt(blocking))
-                        .thenCompose(adopted -> commit()))
+        replicas.whileClosed(
+                        replica,
+                        () -> CompletableFuture.supplyAsync(parts::all, replica.loop())
+                                .thenCompose(all -> inBackground(() -> {
+                                    if (from.failure() != null) {
+                                        throw new IOException(from.failure().message());
+                                    }
+                                    move.finish(all);
+                                }))
+                                .thenCompose(finished -> move.adopt(blocking))
+                                .thenCompose(adopted -> commit()))
                 .whenCompleteAsync(
                         (nothing, failure) -> {
                             if (failure == null) {

@@ -34,10 +34,16 @@ final class JvmMetrics {
 
     private static void ownNames(PrometheusRegistry registry) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        gauge(registry, "jvm_heap_used_bytes", "Heap in use", () -> memory.getHeapMemoryUsage()
-                .getUsed());
-        gauge(registry, "jvm_heap_max_bytes", "Most heap the process may use", () -> memory.getHeapMemoryUsage()
-                .getMax());
+        gauge(
+                registry,
+                "jvm_heap_used_bytes",
+                "Heap in use",
+                () -> memory.getHeapMemoryUsage().getUsed());
+        gauge(
+                registry,
+                "jvm_heap_max_bytes",
+                "Most heap the process may use",
+                () -> memory.getHeapMemoryUsage().getMax());
         gauge(
                 registry,
                 "jvm_pooled_direct_bytes",
@@ -48,8 +54,11 @@ final class JvmMetrics {
                 "jvm_pooled_heap_bytes",
                 "Heap held by the network's buffer pool",
                 () -> PooledByteBufAllocator.DEFAULT.metric().usedHeapMemory());
-        gauge(registry, "jvm_threads", "Threads", () -> ManagementFactory.getThreadMXBean()
-                .getThreadCount());
+        gauge(
+                registry,
+                "jvm_threads",
+                "Threads",
+                () -> ManagementFactory.getThreadMXBean().getThreadCount());
         collections(registry);
     }
 

@@ -183,8 +183,11 @@ public final class Metrics {
     /** Returns the count in each bucket of {@link #commits}, by the bucket's upper bound in seconds. */
     public SortedMap<Double, Long> commitBuckets() {
         SortedMap<Double, Long> buckets = new TreeMap<>();
-        commitSeconds.collect().getDataPoints().forEach(point -> point.getClassicBuckets()
-                .forEach(bucket -> buckets.put(bucket.getUpperBound(), bucket.getCount())));
+        commitSeconds
+                .collect()
+                .getDataPoints()
+                .forEach(point -> point.getClassicBuckets()
+                        .forEach(bucket -> buckets.put(bucket.getUpperBound(), bucket.getCount())));
         return buckets;
     }
 

@@ -46,8 +46,9 @@ public final class CoordinatorHealth {
 
     /** Alerts the coordinators whose pool other pools have squeezed since they loaded. Call it every few seconds. */
     public void watchHeap() {
-        kinds.stream().filter(kind -> kind.memory().isOverdrawn()).forEach(kind -> kind.coordinators()
-                .watchHeap());
+        kinds.stream()
+                .filter(kind -> kind.memory().isOverdrawn())
+                .forEach(kind -> kind.coordinators().watchHeap());
     }
 
     /** Returns how many more bytes of any kind this broker could load. */

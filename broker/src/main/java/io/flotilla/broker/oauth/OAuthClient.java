@@ -67,16 +67,15 @@ public final class OAuthClient {
 
     /** Explains an error code of OAuth. The issuer's description is left out, since it may quote a token. */
     public String explain(String error) {
-        String advice =
-                switch (error) {
-                    case "invalid_client", "unauthorized_client" ->
-                        "It does not accept the client id " + id + " or its secret for this kind of login; check "
-                                + names.id() + " and " + names.secret() + ".";
-                    case "invalid_scope" -> "Check " + names.scopes() + ".";
-                    case "access_denied" -> "Ask its administrator for access to " + id + ".";
-                    case "invalid_grant" -> "Log in again.";
-                    default -> "Its log may say why.";
-                };
+        String advice = switch (error) {
+            case "invalid_client", "unauthorized_client" ->
+                "It does not accept the client id " + id + " or its secret for this kind of login; check " + names.id()
+                        + " and " + names.secret() + ".";
+            case "invalid_scope" -> "Check " + names.scopes() + ".";
+            case "access_denied" -> "Ask its administrator for access to " + id + ".";
+            case "invalid_grant" -> "Log in again.";
+            default -> "Its log may say why.";
+        };
         return "The issuer refused the login" + (error.matches("\\w{1,40}") ? " (" + error + "). " : ". ") + advice;
     }
 
@@ -94,12 +93,11 @@ public final class OAuthClient {
 
     public Answer post(String url, Map<String, String> fields) {
         Map<String, String> form = new LinkedHashMap<>(fields);
-        String authorization =
-                switch (secret.isEmpty() ? SecretIn.FORM : secretIn.get()) {
-                    case HEADER -> basic(URLEncoder.encode(id, UTF_8), URLEncoder.encode(secret, UTF_8));
-                    case UNENCODED_HEADER -> basic(id, secret);
-                    case FORM -> null;
-                };
+        String authorization = switch (secret.isEmpty() ? SecretIn.FORM : secretIn.get()) {
+            case HEADER -> basic(URLEncoder.encode(id, UTF_8), URLEncoder.encode(secret, UTF_8));
+            case UNENCODED_HEADER -> basic(id, secret);
+            case FORM -> null;
+        };
         if (authorization == null) {
             form.put("client_id", id);
             form.put("client_secret", secret);

@@ -242,8 +242,9 @@ public final class PeerLinks implements Peers {
     private void greeted(PeerHelloRequest hello) {
         PeerLink link = links.get(hello.nodeId());
         if (link != null) {
-            announcement.addressOf(hello, this::dialedAddress).ifPresent(address -> link.route()
-                    .announce(address, hello.directories()));
+            announcement
+                    .addressOf(hello, this::dialedAddress)
+                    .ifPresent(address -> link.route().announce(address, hello.directories()));
             link.greeted(hello.incarnation());
         }
     }

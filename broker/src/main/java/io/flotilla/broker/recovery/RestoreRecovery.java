@@ -132,8 +132,9 @@ public final class RestoreRecovery {
             group(replica.id()).ifPresent(group -> {
                 Candidate candidate = new Candidate(replica, group, new ArrayList<>());
                 candidates.add(candidate);
-                group.hosts().forEach(host -> byHost.computeIfAbsent(host, id -> new ArrayList<>())
-                        .add(candidate));
+                group.hosts()
+                        .forEach(host -> byHost.computeIfAbsent(host, id -> new ArrayList<>())
+                                .add(candidate));
             });
         }
         return Futures.gather(byHost.entrySet(), host -> addCopies(host.getKey(), host.getValue()))

@@ -192,13 +192,15 @@ public final class ReplicaWrites {
     /** Commits a change of the manifest. Fails with {@link NotLeaderException} if the term ends first; it may commit all the same. */
     public CompletableFuture<Void> changeManifest(ManifestChange change) {
         CompletableFuture<Void> committed = new CompletableFuture<>();
-        appender.changeManifest(change, result -> replica.loop().execute(() -> {
-            if (result.error() == ErrorCode.NONE) {
-                committed.complete(null);
-            } else {
-                committed.completeExceptionally(new NotLeaderException(replica.name() + ": " + result.error()));
-            }
-        }));
+        appender.changeManifest(
+                change,
+                result -> replica.loop().execute(() -> {
+                    if (result.error() == ErrorCode.NONE) {
+                        committed.complete(null);
+                    } else {
+                        committed.completeExceptionally(new NotLeaderException(replica.name() + ": " + result.error()));
+                    }
+                }));
         return committed;
     }
 

@@ -55,8 +55,10 @@ final class Acquisition {
             }
         }
         for (AcquiredRecords range : ranges) {
-            window.update(range.firstOffset(), range.lastOffset(), span -> span.status()
-                    .acquired(demand.memberId(), deadlineNanos, count));
+            window.update(
+                    range.firstOffset(),
+                    range.lastOffset(),
+                    span -> span.status().acquired(demand.memberId(), deadlineNanos, count));
         }
         return count == 0 ? null : new Acquired.Records(chunk.retainedParts(bounds), ranges, count, term);
     }

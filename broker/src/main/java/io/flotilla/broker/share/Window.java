@@ -32,16 +32,13 @@ final class Window {
         end = start;
         for (StateRange range : stored.ranges()) {
             int deliveries = range.deliveryCount();
-            Status status =
-                    switch (range.state()) {
-                        case AVAILABLE ->
-                            Status.stored(
-                                    deliveries < deliveryLimit ? State.AVAILABLE : State.AT_LIMIT,
-                                    deliveries,
-                                    range.size());
-                        case ARCHIVING -> Status.stored(State.REJECTED, deliveries, 0);
-                        case ACKNOWLEDGED, ARCHIVED -> Status.FINISHED;
-                    };
+            Status status = switch (range.state()) {
+                case AVAILABLE ->
+                    Status.stored(
+                            deliveries < deliveryLimit ? State.AVAILABLE : State.AT_LIMIT, deliveries, range.size());
+                case ARCHIVING -> Status.stored(State.REJECTED, deliveries, 0);
+                case ACKNOWLEDGED, ARCHIVED -> Status.FINISHED;
+            };
             update(range.firstOffset(), range.lastOffset(), span -> status);
         }
     }

@@ -39,7 +39,8 @@ public final class PushTelemetryHandler implements Handler<PushTelemetryRequest,
                         request.compressionType(),
                         new byte[0])
                 : request;
-        return telemetry.push(context, push).thenApply(stored -> PushTelemetryResponse.builder()
-                .build());
+        return telemetry
+                .push(context, push)
+                .thenApply(stored -> PushTelemetryResponse.builder().build());
     }
 }

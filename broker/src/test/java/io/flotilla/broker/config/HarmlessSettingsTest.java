@@ -52,9 +52,10 @@ final class HarmlessSettingsTest {
 
     @Test
     void aPluginIsRefusedWithoutItsName() {
-        assertThat(PLUGINS).allSatisfy(name -> assertThatThrownBy(() -> config(name, "com.example.Custom"))
-                .hasMessageContainingAll(name, "unsafe")
-                .hasMessageNotContaining("Custom"));
+        assertThat(PLUGINS)
+                .allSatisfy(name -> assertThatThrownBy(() -> config(name, "com.example.Custom"))
+                        .hasMessageContainingAll(name, "unsafe")
+                        .hasMessageNotContaining("Custom"));
     }
 
     @ParameterizedTest

@@ -43,9 +43,11 @@ class ReassignmentsTest {
         assertThat(assignment().adding()).containsExactly(3, 4);
         assertThat(assignment().removing()).containsExactly(1, 2);
         assertThat(assignment().target()).containsExactly(3, 4, 0);
-        assertThat(list(null)).singleElement().satisfies(topic -> assertThat(topic.partitions())
-                .containsExactly(new ListPartitionReassignmentsResponse.Partition(
-                        0, List.of(3, 4, 0, 1, 2), List.of(3, 4), List.of(1, 2))));
+        assertThat(list(null))
+                .singleElement()
+                .satisfies(topic -> assertThat(topic.partitions())
+                        .containsExactly(new ListPartitionReassignmentsResponse.Partition(
+                                0, List.of(3, 4, 0, 1, 2), List.of(3, 4), List.of(1, 2))));
 
         assertThat(reached(assignment().offset(), 0, 3, 4)).isEqualTo(ErrorCode.NONE);
         assertThat(assignment().replicas()).containsExactly(3, 4, 0);

@@ -46,8 +46,9 @@ class TopicCommandsTest {
             assertThat(result.replicationFactor()).isEqualTo((short) 3);
             TopicInfo made = controller.image().topic("orders");
             assertThat(made.id()).isEqualTo(result.topicId()).isNotEqualTo(Message.ZERO_UUID);
-            assertThat(made.replicas()).hasSize(6).allSatisfy(replicas -> assertThat(replicas)
-                    .containsExactlyInAnyOrder(0, 1, 2));
+            assertThat(made.replicas())
+                    .hasSize(6)
+                    .allSatisfy(replicas -> assertThat(replicas).containsExactlyInAnyOrder(0, 1, 2));
             assertThat(controller.image().topic(made.id())).isSameAs(made);
         }
 

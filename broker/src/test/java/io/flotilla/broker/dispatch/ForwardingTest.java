@@ -275,7 +275,11 @@ class ForwardingTest {
                 .body(Unpooled.EMPTY_BUFFER)
                 .build();
         link.request(forward, 0, 1);
-        link.response(ApiKey.FORWARD, 0, 1, response -> assertThat(response)
-                .hasFieldOrPropertyWithValue("errorCode", ErrorCode.UNSUPPORTED_VERSION.code()));
+        link.response(
+                ApiKey.FORWARD,
+                0,
+                1,
+                response -> assertThat(response)
+                        .hasFieldOrPropertyWithValue("errorCode", ErrorCode.UNSUPPORTED_VERSION.code()));
     }
 }

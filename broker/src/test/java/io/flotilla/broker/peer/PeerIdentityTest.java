@@ -14,9 +14,11 @@ class PeerIdentityTest extends PeerLinksFixture {
         Broker two = broker(2, 22);
         one.clusterId = "another";
         loop.advance(100);
-        assertThat(one.heard()).isNotEmpty().allSatisfy(event -> assertThat(event)
-                .startsWith("rejected 2 ")
-                .contains("this is cluster cluster, the caller belongs to cluster another"));
+        assertThat(one.heard())
+                .isNotEmpty()
+                .allSatisfy(event -> assertThat(event)
+                        .startsWith("rejected 2 ")
+                        .contains("this is cluster cluster, the caller belongs to cluster another"));
         assertThat(one.send(2, "a")).isFalse();
         assertThat(two.heard()).isEmpty();
     }
@@ -61,8 +63,9 @@ class PeerIdentityTest extends PeerLinksFixture {
         assertThat(one.heard()).containsExactly("connected 2 22");
         Broker impostor = new Broker(1, 12).knowing(2);
         loop.advance(10_000);
-        assertThat(impostor.heard()).isNotEmpty().allSatisfy(event -> assertThat(event)
-                .startsWith("rejected 2 another broker with node.id 1 is alive"));
+        assertThat(impostor.heard())
+                .isNotEmpty()
+                .allSatisfy(event -> assertThat(event).startsWith("rejected 2 another broker with node.id 1 is alive"));
         assertThat(one.heard()).isEmpty();
         assertThat(one.links.isConnected(2)).isTrue();
     }

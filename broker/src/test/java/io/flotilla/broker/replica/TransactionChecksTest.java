@@ -132,8 +132,8 @@ class TransactionChecksTest {
         CompletableFuture<ErrorCode> checked = new CompletableFuture<>();
         CompletableFuture<ProduceResult> marked = new CompletableFuture<>();
         CompletableFuture<ProduceResult> late = new CompletableFuture<>();
-        cluster.loop.execute(
-                () -> leader.writes().produce(Batches.of("plain"), Acks.MAJORITY, Replica.NO_DEADLINE, result -> {
+        cluster.loop.execute(() -> leader.writes()
+                .produce(Batches.of("plain"), Acks.MAJORITY, Replica.NO_DEADLINE, result -> {
                     leader.writes()
                             .appendMarker(
                                     new TransactionMarker(PRODUCER, (short) 0, false, 0),

@@ -80,9 +80,10 @@ final class IcebergComponent implements Component {
                 core.memory().pool(Pool.ICEBERG),
                 threads + 1,
                 commits.explain());
-        this.leadership =
-                PeriodicTask.every(loop, Math.min(LEADERSHIP_POLL_MS, commits.intervalMs()), () -> topics.values()
-                        .forEach(topic -> topic.followLeadership(commits, upkeep)));
+        this.leadership = PeriodicTask.every(
+                loop,
+                Math.min(LEADERSHIP_POLL_MS, commits.intervalMs()),
+                () -> topics.values().forEach(topic -> topic.followLeadership(commits, upkeep)));
     }
 
     @Override

@@ -117,7 +117,9 @@ final class RegistryComponent implements Component {
                 config.get(RegistryProperties.PARSER_THREADS));
         Lease text = core.memory().pool(Pool.SCHEMAS).lease(0);
         this.following = PeriodicTask.everyAsync(
-                timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> {
+                timers,
+                FOLLOW_MS,
+                () -> recent.refresh().handle((state, failure) -> {
                     text.resize(state().textSize() + state().entrySize());
                     return report(failure);
                 }));

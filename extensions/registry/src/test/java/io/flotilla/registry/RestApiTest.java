@@ -34,8 +34,11 @@ class RestApiTest {
                     Map.of("schema.registry.replication.factor", "1", "schema.registry.max.request.bytes", "20000"));
         }
         cluster.awaitReady();
-        Await.until("the format level", () -> IntStream.range(0, 3)
-                .allMatch(broker -> cluster.send(broker, "GET /subjects", "").status() == 200));
+        Await.until(
+                "the format level",
+                () -> IntStream.range(0, 3)
+                        .allMatch(broker ->
+                                cluster.send(broker, "GET /subjects", "").status() == 200));
         assertThat(cluster.brokers[0].image().topic("_schemas"))
                 .as("before the first write")
                 .isNull();

@@ -299,8 +299,9 @@ class SecuredTest {
     }
 
     private static void checkAuditLog(Cluster cluster) {
-        Await.until("the last denial", () -> auditLog(cluster)
-                .contains("\"DESCRIBE\",\"resourceType\":\"TOPIC\",\"resource\":\"blind\""));
+        Await.until(
+                "the last denial",
+                () -> auditLog(cluster).contains("\"DESCRIBE\",\"resourceType\":\"TOPIC\",\"resource\":\"blind\""));
         assertThat(auditLog(cluster).lines())
                 .anySatisfy(
                         line -> assertThat(line).contains("change", "User:ann", "orders-value", "register version 1"))

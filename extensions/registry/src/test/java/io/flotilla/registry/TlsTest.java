@@ -75,9 +75,11 @@ class TlsTest {
                     common,
                     Map.of("sasl.enabled.mechanisms", "SCRAM-SHA-512", "sasl.scram.initial.users", "bob=bob-secret"));
             String basic = "Basic " + Base64.getEncoder().encodeToString("bob:bob-secret".getBytes(UTF_8));
-            Await.until("the user", () -> cluster.send(0, "DELETE /subjects/s", "", "Authorization", basic)
-                    .text()
-                    .contains("User:bob lacks"));
+            Await.until(
+                    "the user",
+                    () -> cluster.send(0, "DELETE /subjects/s", "", "Authorization", basic)
+                            .text()
+                            .contains("User:bob lacks"));
 
             start(cluster, "SSL", common, Map.of("ssl.client.auth", "required"));
             assertThatThrownBy(() -> cluster.send(0, "GET /subjects", "")).hasCauseInstanceOf(IOException.class);

@@ -77,8 +77,8 @@ final class BrokerFacade {
     }
 
     private static Option<UnifiedLog> log(Optional<Replica> replica) {
-        return OptionConverters.toScala(
-                replica.map(open -> facade(UnifiedLog.class, Map.of("highWatermark", call -> open.highWatermark()))));
+        return OptionConverters.toScala(replica.map(
+                open -> facade(UnifiedLog.class, Map.of("highWatermark", call -> open.highWatermark()))));
     }
 
     private static Object run(Runnable action) {

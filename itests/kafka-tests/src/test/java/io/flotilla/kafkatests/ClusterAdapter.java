@@ -110,9 +110,11 @@ public final class ClusterAdapter implements ClusterInstance {
 
     @Override
     public void waitTopicCreation(String topic, int partitions) {
-        awaitEvery("know " + partitions + " partitions of " + topic, node -> node.topic(topic)
-                .filter(info -> info.partitions() == partitions)
-                .isPresent());
+        awaitEvery(
+                "know " + partitions + " partitions of " + topic,
+                node -> node.topic(topic)
+                        .filter(info -> info.partitions() == partitions)
+                        .isPresent());
     }
 
     @Override

@@ -92,9 +92,9 @@ final class AdminConfigsTest {
                     admin,
                     topic("tightened"),
                     new AlterConfigOp(new ConfigEntry("max.message.bytes", "1000"), OpType.SET));
-            Await.untilAsserted(
-                    () -> assertThatThrownBy(() -> producer.send(record).get(60, TimeUnit.SECONDS))
-                            .hasCauseInstanceOf(RecordTooLargeException.class));
+            Await.untilAsserted(() -> assertThatThrownBy(
+                            () -> producer.send(record).get(60, TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(RecordTooLargeException.class));
         }
     }
 
@@ -175,10 +175,12 @@ final class AdminConfigsTest {
                     .returns(true, ConfigEntry::isReadOnly);
             alter(admin, everyBroker, new AlterConfigOp(new ConfigEntry("log.retention.ms", "8000000"), OpType.SET));
             try {
-                Await.until("the broker has it", () -> describe(admin, broker)
-                        .get("log.retention.ms")
-                        .value()
-                        .equals("8000000"));
+                Await.until(
+                        "the broker has it",
+                        () -> describe(admin, broker)
+                                .get("log.retention.ms")
+                                .value()
+                                .equals("8000000"));
                 assertThat(describe(admin, broker).get("log.retention.ms").source())
                         .isEqualTo(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
             } finally {

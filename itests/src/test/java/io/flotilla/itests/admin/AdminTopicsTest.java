@@ -56,8 +56,10 @@ final class AdminTopicsTest {
             assertThat(Clients.get(created.config("life")).get("retention.ms").value())
                     .isEqualTo("1000000");
 
-            Await.until("all have leaders", () -> describe(admin, "life").partitions().stream()
-                    .allMatch(partition -> partition.leader() != null));
+            Await.until(
+                    "all have leaders",
+                    () -> describe(admin, "life").partitions().stream()
+                            .allMatch(partition -> partition.leader() != null));
             TopicDescription description = describe(admin, "life");
             assertThat(description.topicId()).isEqualTo(id);
             assertThat(description.isInternal()).isFalse();
@@ -103,9 +105,11 @@ final class AdminTopicsTest {
     }
 
     private static void awaitLeadersIn(Admin admin, String topic, String rack) throws Exception {
-        Await.until(rack + " leads", () -> describe(admin, topic).partitions().stream()
-                .allMatch(partition -> partition.leader() != null
-                        && rack.equals(partition.leader().rack())));
+        Await.until(
+                rack + " leads",
+                () -> describe(admin, topic).partitions().stream()
+                        .allMatch(partition -> partition.leader() != null
+                                && rack.equals(partition.leader().rack())));
     }
 
     @Test
@@ -172,10 +176,12 @@ final class AdminTopicsTest {
             Map<Integer, List<Integer>> asked = Map.of(0, List.of(3, 1), 1, List.of(2, 3), 2, List.of(1, 2));
             Clients.get(
                     admin.createTopics(List.of(new NewTopic("assigned", asked))).all());
-            Await.until("the first replica leads", () -> describe(admin, "assigned").partitions().stream()
-                    .allMatch(partition -> partition.leader() != null
-                            && partition.leader().id()
-                                    == asked.get(partition.partition()).get(0)));
+            Await.until(
+                    "the first replica leads",
+                    () -> describe(admin, "assigned").partitions().stream()
+                            .allMatch(partition -> partition.leader() != null
+                                    && partition.leader().id()
+                                            == asked.get(partition.partition()).get(0)));
             for (TopicPartitionInfo partition : describe(admin, "assigned").partitions()) {
                 assertThat(partition.replicas())
                         .extracting(Node::id)
@@ -279,10 +285,12 @@ final class AdminTopicsTest {
         Set<TopicPartition> partitions = Set.of(
                 new TopicPartition("elected", 0), new TopicPartition("elected", 1), new TopicPartition("elected", 2));
         try (Admin admin = clients.admin()) {
-            Await.until("preferred leaders lead", () -> describe(admin, "elected").partitions().stream()
-                    .allMatch(partition -> partition.leader() != null
-                            && partition.leader().id()
-                                    == partition.replicas().get(0).id()));
+            Await.until(
+                    "preferred leaders lead",
+                    () -> describe(admin, "elected").partitions().stream()
+                            .allMatch(partition -> partition.leader() != null
+                                    && partition.leader().id()
+                                            == partition.replicas().get(0).id()));
             Map<TopicPartition, Optional<Throwable>> elected = Clients.get(
                     admin.electLeaders(ElectionType.PREFERRED, partitions).partitions());
             assertThat(elected.values().stream().map(Optional::orElseThrow))

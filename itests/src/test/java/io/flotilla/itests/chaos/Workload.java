@@ -100,8 +100,9 @@ final class Workload implements AutoCloseable {
     void awaitProgress(Duration limit) {
         long[] before = acknowledgedSoFar();
         Await.until(
-                limit, () -> "every partition acknowledges records again; not so: " + stuck(before), () -> stuck(before)
-                        .isEmpty());
+                limit,
+                () -> "every partition acknowledges records again; not so: " + stuck(before),
+                () -> stuck(before).isEmpty());
     }
 
     /** Waits until the group has all partitions. */

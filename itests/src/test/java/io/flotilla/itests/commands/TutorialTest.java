@@ -170,15 +170,19 @@ final class TutorialTest {
         try (Background consumer = new Background(shell(step.commands(1)), home.resolve("stuck-consumer.log"))) {
             ProcessHandle shell = ProcessHandle.of(consumer.pid()).orElseThrow();
             try {
-                Await.until(Duration.ofMinutes(3), () -> "the group counts as stuck", () -> run(step.commands(2))
-                        .contains("\n" + step.output().strip()));
+                Await.until(
+                        Duration.ofMinutes(3),
+                        () -> "the group counts as stuck",
+                        () -> run(step.commands(2))
+                                .contains("\n" + step.output().strip()));
             } finally {
                 shell.descendants().forEach(ProcessHandle::destroy);
             }
         }
         assertThat(home.resolve("stuck-consumer.log")).content().contains("handling orders-1 at offset 2");
-        Await.until("the consumer has left", () -> run("bin/flotilla group describe shipping")
-                .contains("members 0"));
+        Await.until(
+                "the consumer has left",
+                () -> run("bin/flotilla group describe shipping").contains("members 0"));
         assertThat(run(step.commands(3))).endsWith("\nflag\n");
     }
 

@@ -123,8 +123,10 @@ final class Brokers implements AutoCloseable {
         settings.put("metrics.listener", "127.0.0.1:0");
         broker = Broker.start(BrokerConfig.of(settings));
         broker.ready().get(60, TimeUnit.SECONDS);
-        Await.until(Duration.ofMinutes(3), () -> "Kafka answers", () -> !announcedAt(ports[0])
-                .isEmpty());
+        Await.until(
+                Duration.ofMinutes(3),
+                () -> "Kafka answers",
+                () -> !announcedAt(ports[0]).isEmpty());
 
         announced = announcedAt(ports[2]);
         Map<ApiKeys, Versions> common = new EnumMap<>(ApiKeys.class);

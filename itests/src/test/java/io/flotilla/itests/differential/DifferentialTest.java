@@ -121,10 +121,15 @@ class DifferentialTest {
         List<StepKind> sweep = ConfigSteps.sweep();
         Search search = new Search(brokers.kafka(), brokers.flotilla(), List.of(family), AllowedDifferences.read());
 
-        playAll(search, 0, Endpoint.GUESTS, Integer.MAX_VALUE, share -> IntStream.range(0, sweep.size())
-                .filter(index -> index % Endpoint.GUESTS == share)
-                .mapToObj(index -> new Step(index, family, sweep.get(index), index))
-                .toList());
+        playAll(
+                search,
+                0,
+                Endpoint.GUESTS,
+                Integer.MAX_VALUE,
+                share -> IntStream.range(0, sweep.size())
+                        .filter(index -> index % Endpoint.GUESTS == share)
+                        .mapToObj(index -> new Step(index, family, sweep.get(index), index))
+                        .toList());
 
         assertNone(search.confirm(0), Finding::describe);
     }

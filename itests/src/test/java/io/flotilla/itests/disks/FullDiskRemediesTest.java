@@ -90,9 +90,11 @@ class FullDiskRemediesTest {
     }
 
     private void awaitRecovery() throws Exception {
-        Await.until("no disk is short of space", () -> brokers.stream()
-                .flatMap(broker -> broker.replicas().directories().working())
-                .noneMatch(directory -> directory.isShortOfSpace()));
+        Await.until(
+                "no disk is short of space",
+                () -> brokers.stream()
+                        .flatMap(broker -> broker.replicas().directories().working())
+                        .noneMatch(directory -> directory.isShortOfSpace()));
         clients.produce(new TopicPartition("small", 0), "after");
     }
 

@@ -204,8 +204,9 @@ final class LogDirsTest {
         List<Integer> lost = in("spread", 2, "b");
         assertThat(lost).isNotEmpty();
         Files.move(path(2, "b"), path(2, "b-away"));
-        Await.until("the directory is given up", () -> !cluster.logLines(2, "has failed, and its replicas stop")
-                .isEmpty());
+        Await.until(
+                "the directory is given up",
+                () -> !cluster.logLines(2, "has failed, and its replicas stop").isEmpty());
         Await.untilAsserted(() -> assertThat(in("spread", 2, "a")).hasSize(PARTITIONS));
         assertThat(describe(2, "b").error()).isInstanceOf(KafkaStorageException.class);
         assertThat(cluster.metric("flotilla_log_directories_failed").get(1)).isEqualTo(1);

@@ -127,11 +127,14 @@ final class PausedClientsTest {
                 .limit(2)
                 .toList();
         members.forEach(member -> stops.add(member::close));
-        Await.until(group + " is balanced", () -> members.stream()
-                .allMatch(member -> member.assignment().size() == 1));
-        readByGroup.put(group, () -> members.stream()
-                .flatMap(member -> member.values().stream())
-                .toList());
+        Await.until(
+                group + " is balanced",
+                () -> members.stream().allMatch(member -> member.assignment().size() == 1));
+        readByGroup.put(
+                group,
+                () -> members.stream()
+                        .flatMap(member -> member.values().stream())
+                        .toList());
     }
 
     private void start(String group, Command program, String... more) throws IOException {

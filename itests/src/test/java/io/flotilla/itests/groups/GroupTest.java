@@ -224,8 +224,10 @@ final class GroupTest {
             for (int i = 0; i < 6; i++) {
                 members.add(PollingMember.of(clients, "crowd", "crowd", Map.of("heartbeat.interval.ms", 300)));
             }
-            Await.until("each has two", () -> members.stream()
-                    .allMatch(member -> member.assignment().size() == 2));
+            Await.until(
+                    "each has two",
+                    () -> members.stream()
+                            .allMatch(member -> member.assignment().size() == 2));
             produce(clients, "crowd", "value", 600);
             Await.until(
                     "all is read",

@@ -43,8 +43,9 @@ final class ShareBackoffTest {
         ShareConsumers group =
                 new ShareConsumers(clients, name, name).configure(Map.of("share.redelivery.backoff.ms", "1000"));
         try (var worker = group.join()) {
-            Await.until("the first job fails", () -> !poll(worker, AcknowledgeType.RELEASE)
-                    .isEmpty());
+            Await.until(
+                    "the first job fails",
+                    () -> !poll(worker, AcknowledgeType.RELEASE).isEmpty());
             failForHalfTheOutage(worker);
             if (killsLeader) {
                 cluster.kill(leader(clients, name));

@@ -41,9 +41,10 @@ final class ShareGroupAdminTest {
             try (KafkaShareConsumer<String, String> consumer = join(clients)) {
                 assertThat(accept(consumer, 2)).containsExactly("b", "c");
                 assertThat(offsets(admin).get(JOBS).startOffset()).isEqualTo(3);
-                assertThat(describe(admin).members()).singleElement().satisfies(member -> assertThat(
-                                member.assignment().topicPartitions())
-                        .containsExactly(JOBS));
+                assertThat(describe(admin).members())
+                        .singleElement()
+                        .satisfies(member -> assertThat(member.assignment().topicPartitions())
+                                .containsExactly(JOBS));
                 assertThatThrownBy(() ->
                                 get(admin.deleteShareGroups(List.of(GROUP)).all()))
                         .isInstanceOf(GroupNotEmptyException.class);

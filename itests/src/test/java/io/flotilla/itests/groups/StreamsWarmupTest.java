@@ -70,16 +70,20 @@ final class StreamsWarmupTest {
                 CommittedReader reader = new CommittedReader(clients, APP)) {
             StreamsApplicationsTest.awaitExactOutput(reader, APP, RECORDS, first);
             try (ExactCounter second = instance("east-2", true)) {
-                Await.until(PATIENCE, () -> "a warm-up", () -> !stateful(
-                                "east-2", StreamsGroupMemberAssignment::warmupTasks)
-                        .isEmpty());
+                Await.until(
+                        PATIENCE,
+                        () -> "a warm-up",
+                        () -> !stateful("east-2", StreamsGroupMemberAssignment::warmupTasks)
+                                .isEmpty());
                 assertThat(cli.out("group describe " + APP)).containsPattern("Warm-up tasks(?s).*\\n1_1 ");
                 assertThat(stateful("east-1", StreamsGroupMemberAssignment::activeTasks))
                         .containsExactly(0, 1);
 
                 second.resume();
                 Await.until(
-                        PATIENCE, () -> "the move", () -> stateful("east-2", StreamsGroupMemberAssignment::activeTasks)
+                        PATIENCE,
+                        () -> "the move",
+                        () -> stateful("east-2", StreamsGroupMemberAssignment::activeTasks)
                                 .contains(1));
                 clients.produce(new TopicPartition(INPUT, 1), Clients.numbered("", RECORDS));
                 StreamsApplicationsTest.awaitExactOutput(reader, APP, 2 * RECORDS, first, second);

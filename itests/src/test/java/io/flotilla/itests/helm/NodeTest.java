@@ -97,8 +97,10 @@ class NodeTest {
         assertThat(pod(1).at("/metadata/uid")).isEqualTo(second);
 
         cluster.run("nft", "delete table bridge cut", "").orFail();
-        await("the update ends", () -> cluster.kubectl("rollout status statefulset/flotilla --watch=false")
-                .contains("complete"));
+        await(
+                "the update ends",
+                () -> cluster.kubectl("rollout status statefulset/flotilla --watch=false")
+                        .contains("complete"));
     }
 
     /** Waits for a condition, and sends records meanwhile. */

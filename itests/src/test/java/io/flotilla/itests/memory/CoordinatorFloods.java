@@ -65,24 +65,34 @@ final class CoordinatorFloods {
         List<String> topics =
                 IntStream.range(0, 2_000).mapToObj(n -> "topic-" + n).toList();
         int count = ORDINARY_COUNT / 50;
-        groups(cluster, 2, count, n -> "consumer-" + n, (to, id) -> to.call(
-                        ConsumerGroupHeartbeatRequest.builder()
-                                .groupId(id)
-                                .memberId("member")
-                                .rebalanceTimeoutMs(SESSION_MS)
-                                .subscribedTopicNames(topics)
-                                .topicPartitions(List.of())
-                                .build(),
-                        TIMEOUT_MS)
-                .errorCode());
-        groups(cluster, 2, count, n -> "queue-" + n, (to, id) -> to.call(
-                        ShareGroupHeartbeatRequest.builder()
-                                .groupId(id)
-                                .memberId("member")
-                                .subscribedTopicNames(topics)
-                                .build(),
-                        TIMEOUT_MS)
-                .errorCode());
+        groups(
+                cluster,
+                2,
+                count,
+                n -> "consumer-" + n,
+                (to, id) -> to.call(
+                                ConsumerGroupHeartbeatRequest.builder()
+                                        .groupId(id)
+                                        .memberId("member")
+                                        .rebalanceTimeoutMs(SESSION_MS)
+                                        .subscribedTopicNames(topics)
+                                        .topicPartitions(List.of())
+                                        .build(),
+                                TIMEOUT_MS)
+                        .errorCode());
+        groups(
+                cluster,
+                2,
+                count,
+                n -> "queue-" + n,
+                (to, id) -> to.call(
+                                ShareGroupHeartbeatRequest.builder()
+                                        .groupId(id)
+                                        .memberId("member")
+                                        .subscribedTopicNames(topics)
+                                        .build(),
+                                TIMEOUT_MS)
+                        .errorCode());
     }
 
     static void shareState(FloodedCluster cluster) {
@@ -91,9 +101,13 @@ final class CoordinatorFloods {
                 IntStream.range(0, WIDE_PARTITIONS)
                         .mapToObj(partition -> new AlterShareGroupOffsetsRequest.Partition(partition, 0))
                         .toList());
-        groups(cluster, CLIENTS, ORDINARY_COUNT / 20, n -> "share-" + n, (to, id) -> to.call(
-                        new AlterShareGroupOffsetsRequest(id, List.of(starts)), TIMEOUT_MS)
-                .errorCode());
+        groups(
+                cluster,
+                CLIENTS,
+                ORDINARY_COUNT / 20,
+                n -> "share-" + n,
+                (to, id) -> to.call(new AlterShareGroupOffsetsRequest(id, List.of(starts)), TIMEOUT_MS)
+                        .errorCode());
     }
 
     static void ordinaryIds(FloodedCluster cluster) {
@@ -118,13 +132,17 @@ final class CoordinatorFloods {
     }
 
     private static void ids(FloodedCluster cluster, int clients, int count, IntFunction<String> prefix) {
-        cluster.flood(clients, count, ErrorCode.COORDINATOR_NOT_AVAILABLE, (to, broker, n) -> to.call(
-                        InitProducerIdRequest.builder()
-                                .transactionalId(cluster.idOn(broker, TRANSACTION_STATE, prefix.apply(n)))
-                                .transactionTimeoutMs(TIMEOUT_MS)
-                                .build(),
-                        TIMEOUT_MS)
-                .errorCode());
+        cluster.flood(
+                clients,
+                count,
+                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                (to, broker, n) -> to.call(
+                                InitProducerIdRequest.builder()
+                                        .transactionalId(cluster.idOn(broker, TRANSACTION_STATE, prefix.apply(n)))
+                                        .transactionTimeoutMs(TIMEOUT_MS)
+                                        .build(),
+                                TIMEOUT_MS)
+                        .errorCode());
     }
 
     private static short commit(

@@ -93,8 +93,10 @@ final class RecordFloods {
         long limit = cluster.pools(1).get(Pool.PRODUCERS).limitBytes();
         int requests = (int) (limit / PRODUCER_BYTES / FloodedCluster.WIDE_PARTITIONS);
         cluster.flood(4, requests, ErrorCode.POLICY_VIOLATION, (to, broker, n) -> {
-            ByteBuf batch = build(Compression.NONE, builder -> builder.producer(1_000_000L + n, (short) 0, 0)
-                    .append(System.currentTimeMillis(), "key", "value"));
+            ByteBuf batch = build(
+                    Compression.NONE,
+                    builder -> builder.producer(1_000_000L + n, (short) 0, 0)
+                            .append(System.currentTimeMillis(), "key", "value"));
             return produce(cluster, to, broker, WIDE, partition -> batch);
         });
     }

@@ -146,8 +146,9 @@ class MirrorLinkTest {
                     alter(request("old", MirrorAction.CREATE).topics(".*").groups(".*"));
             assertThat(created.topics()).containsExactly("orders", "taken");
             assertThat(created.warnings()).singleElement().asString().contains("Topic taken is not copied");
-            await("the offset, limited to the mirror's end and so without its note", () -> new OffsetAndMetadata(1)
-                    .equals(committed(here)));
+            await(
+                    "the offset, limited to the mirror's end and so without its note",
+                    () -> new OffsetAndMetadata(1).equals(committed(here)));
             ConfigResource settings = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
             assertThat(Clients.get(here.describeConfigs(List.of(settings)).all())
                             .get(settings)

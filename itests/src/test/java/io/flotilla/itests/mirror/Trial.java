@@ -275,8 +275,9 @@ final class Trial implements AutoCloseable {
         causes.forEach((topic, cause) -> assertThat(problems)
                 .as("a problem for %s in %s", cause, topic)
                 .anyMatch(line -> line.contains(topic) && line.contains(cause.words)));
-        assertThat(problems).as("problems beside %s", causes).allMatch(line -> causes.keySet().stream()
-                .anyMatch(line::contains));
+        assertThat(problems)
+                .as("problems beside %s", causes)
+                .allMatch(line -> causes.keySet().stream().anyMatch(line::contains));
     }
 
     private void assertTotals(TrialCluster cluster) throws Exception {

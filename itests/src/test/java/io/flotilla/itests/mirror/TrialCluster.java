@@ -66,9 +66,10 @@ record TrialCluster(Clients clients, Admin admin) implements AutoCloseable {
     /** Returns the high watermarks. */
     Map<TopicPartition, Long> ends(Collection<String> topics) throws Exception {
         Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        get(admin.describeTopics(topics).allTopicNames()).forEach((topic, description) -> description
-                .partitions()
-                .forEach(each -> asked.put(new TopicPartition(topic, each.partition()), OffsetSpec.latest())));
+        get(admin.describeTopics(topics).allTopicNames())
+                .forEach((topic, description) -> description
+                        .partitions()
+                        .forEach(each -> asked.put(new TopicPartition(topic, each.partition()), OffsetSpec.latest())));
         Map<TopicPartition, Long> ends = new HashMap<>();
         get(admin.listOffsets(asked).all()).forEach((partition, end) -> ends.put(partition, end.offset()));
         return ends;

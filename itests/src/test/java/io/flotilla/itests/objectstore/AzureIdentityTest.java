@@ -125,8 +125,9 @@ final class AzureIdentityTest {
 
         status = 200;
         assertUploads();
-        assertThat(requests).allSatisfy(request -> assertThat(request)
-                .contains("/tenant/oauth2/v2.0/token", "client_id=brokers", "client_assertion=" + ASSERTION));
+        assertThat(requests)
+                .allSatisfy(request -> assertThat(request)
+                        .contains("/tenant/oauth2/v2.0/token", "client_id=brokers", "client_assertion=" + ASSERTION));
     }
 
     @Test
@@ -143,8 +144,9 @@ final class AzureIdentityTest {
         startBroker(false, "AZURE_TENANT_ID=tenant", "AZURE_CLIENT_SECRET=hunter2");
         cluster.awaitReady();
         assertUploads();
-        assertThat(requests).allSatisfy(request -> assertThat(request)
-                .contains("/tenant/oauth2/v2.0/token", "client_id=brokers", "client_secret=hunter2"));
+        assertThat(requests)
+                .allSatisfy(request -> assertThat(request)
+                        .contains("/tenant/oauth2/v2.0/token", "client_id=brokers", "client_secret=hunter2"));
 
         cluster.close();
         status = 401;

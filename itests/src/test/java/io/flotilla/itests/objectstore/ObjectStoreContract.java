@@ -54,8 +54,9 @@ abstract class ObjectStoreContract {
 
     private void assertMissing(String key) {
         assertThatThrownBy(() -> store.get(key, 0, 1))
-                .isInstanceOfSatisfying(ObjectStoreException.class, e -> assertThat(e.kind())
-                        .isEqualTo(ObjectStoreException.Kind.NOT_FOUND));
+                .isInstanceOfSatisfying(
+                        ObjectStoreException.class,
+                        e -> assertThat(e.kind()).isEqualTo(ObjectStoreException.Kind.NOT_FOUND));
     }
 
     @Test

@@ -229,8 +229,9 @@ final class ConsumerTest {
         clients.createTopic("listed", 4);
         try (KafkaConsumer<String, String> consumer = clients.consumer(Map.of())) {
             Await.until("the topic is listed", () -> consumer.listTopics().containsKey("listed"));
-            Await.until("all have leaders", () -> consumer.partitionsFor("listed").stream()
-                    .allMatch(partition -> partition.leader() != null));
+            Await.until(
+                    "all have leaders",
+                    () -> consumer.partitionsFor("listed").stream().allMatch(partition -> partition.leader() != null));
             List<PartitionInfo> partitions = consumer.partitionsFor("listed");
             assertThat(partitions).hasSize(4).allMatch(partition -> partition.replicas().length == 3);
             assertThat(partitions.stream()

@@ -155,8 +155,9 @@ final class FailoverTest {
         Set<String> wanted = acknowledged.stream()
                 .map(record -> Long.toString(record.number()))
                 .collect(Collectors.toSet());
-        Await.until("a group at work meanwhile has read everything", () -> new HashSet<>(reader.values())
-                .containsAll(wanted));
+        Await.until(
+                "a group at work meanwhile has read everything",
+                () -> new HashSet<>(reader.values()).containsAll(wanted));
         assertThat(reader.failure()).isNull();
     }
 

@@ -19,9 +19,11 @@ final class LostPeerLogTest {
         try (ProcessCluster cluster = ProcessCluster.start(3, TestDirectory.empty("lost-peer-log"), Map.of())) {
             Cli cli = new Cli(new Clients(cluster.bootstrap()));
             cli.out("topic create orders -p 6");
-            Await.until("broker 3 leads", () -> cli.json("topic describe orders")
-                    .findValuesAsText("leader")
-                    .contains("3"));
+            Await.until(
+                    "broker 3 leads",
+                    () -> cli.json("topic describe orders")
+                            .findValuesAsText("leader")
+                            .contains("3"));
             int before = cluster.log(1).length();
 
             cluster.pause(3);

@@ -195,8 +195,9 @@ final class SoakTest {
                     assertThat(segments(id, "kept-" + partition))
                             .hasSizeLessThan(MOST_SEGMENTS)
                             .satisfies(files -> assertThat(bytes(files)).isLessThan(MOST_COMPACTED_BYTES));
-                    assertThat(segments(id, "passing-" + partition)).satisfies(files -> assertThat(bytes(files))
-                            .isLessThan(RETENTION_BYTES + 2L * SEGMENT_BYTES));
+                    assertThat(segments(id, "passing-" + partition))
+                            .satisfies(
+                                    files -> assertThat(bytes(files)).isLessThan(RETENTION_BYTES + 2L * SEGMENT_BYTES));
                 }
             }
         });

@@ -74,8 +74,10 @@ final class TlsCloseTest {
     }
 
     static Stream<Arguments> enginesVersionsAndLoads() {
-        return Stream.of(true, false).flatMap(boringSsl -> Stream.of("TLSv1.2", "TLSv1.3")
-                .flatMap(version -> Stream.of(Load.values()).map(load -> Arguments.of(boringSsl, version, load))));
+        return Stream.of(true, false)
+                .flatMap(boringSsl -> Stream.of("TLSv1.2", "TLSv1.3")
+                        .flatMap(version ->
+                                Stream.of(Load.values()).map(load -> Arguments.of(boringSsl, version, load))));
     }
 
     @AfterEach

@@ -51,8 +51,10 @@ final class SoakRun {
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[0]);
         Journal journal = new Journal(directory);
-        journal.attempt("the run", () -> new SoakRun(journal, new Deployment(directory), Long.parseLong(args[1]))
-                .run(new Release(args[3]), Duration.ofMinutes(Long.parseLong(args[2]))));
+        journal.attempt(
+                "the run",
+                () -> new SoakRun(journal, new Deployment(directory), Long.parseLong(args[1]))
+                        .run(new Release(args[3]), Duration.ofMinutes(Long.parseLong(args[2]))));
         // Clients that hang must not keep it running. All other processes end with the sandbox.
         Runtime.getRuntime().halt(journal.conclude() ? 0 : 1);
     }

@@ -62,8 +62,10 @@ final class LocalFilesTest {
         Map<String, String> freeAddresses = new HashMap<>();
         for (int id : ClusterFixture.BROKERS) {
             Path properties = folder.resolve("broker-" + id + "/server.properties");
-            edit(properties, text -> ADDRESS.matcher(text)
-                    .replaceAll(old -> freeAddresses.computeIfAbsent(old.group(), key -> FreePorts.address())));
+            edit(
+                    properties,
+                    text -> ADDRESS.matcher(text)
+                            .replaceAll(old -> freeAddresses.computeIfAbsent(old.group(), key -> FreePorts.address())));
             if (!isMoved) {
                 edit(properties, text -> text.replace(ReleaseFixtureWriter.FOLDER.toString(), folder.toString()));
             }

@@ -233,11 +233,12 @@ final class MirrorFixture {
                 Map.of("bootstrap.servers", clients.bootstrap(), "auto.offset.reset", "earliest");
         try (var raw = new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer())) {
             raw.assign(List.of(new TopicPartition(OFFSETS_TOPIC, 0), new TopicPartition(OFFSETS_TOPIC, 1)));
-            Await.until("a stored offset is marked as copied", () -> StreamSupport.stream(
-                            raw.poll(Duration.ofMillis(100)).spliterator(), false)
-                    .anyMatch(record -> record.key().contains(COPYING)
-                            && GroupRecords.readOffset(Unpooled.wrappedBuffer(record.value()))
-                                    .copied()));
+            Await.until(
+                    "a stored offset is marked as copied",
+                    () -> StreamSupport.stream(raw.poll(Duration.ofMillis(100)).spliterator(), false)
+                            .anyMatch(record -> record.key().contains(COPYING)
+                                    && GroupRecords.readOffset(Unpooled.wrappedBuffer(record.value()))
+                                            .copied()));
         }
     }
 

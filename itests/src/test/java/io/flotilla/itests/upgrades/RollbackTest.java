@@ -215,8 +215,9 @@ final class RollbackTest {
     }
 
     private void assertWhole(int formatVersion) {
-        Await.until("a consumer reads from its follower", () -> BROKERS.stream()
-                .anyMatch(id -> rackReaders.get(id).readsFromFollower(id)));
+        Await.until(
+                "a consumer reads from its follower",
+                () -> BROKERS.stream().anyMatch(id -> rackReaders.get(id).readsFromFollower(id)));
         for (int id : BROKERS) {
             Await.untilAsserted(() -> assertThat(clients.formatVersion(id)).isEqualTo(formatVersion));
         }

@@ -194,8 +194,9 @@ class HiddenCopiesTest {
         Run before = new Run(0, null, disk.copy());
         DirectoryStamp stamp = run(number, true).stamp;
         copyToHiddenNames();
-        restore(before, file -> List.of(StateFile.values()).stream()
-                .anyMatch(state -> file.equals(state.visible(ROOT))));
+        restore(
+                before,
+                file -> List.of(StateFile.values()).stream().anyMatch(state -> file.equals(state.visible(ROOT))));
         String seal = StopSeal.of(disk, ROOT, List.of());
         String lines = seal.substring(seal.indexOf('\n') + 1).replace(LastStop.MARK + "\n", "");
         SmallFiles.replace(disk, StateFile.LAST_STOP.hidden(ROOT), "CLEAN " + StopSeal.withChecksum(lines));

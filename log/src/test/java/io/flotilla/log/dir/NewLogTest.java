@@ -111,9 +111,10 @@ class NewLogTest {
         fixture.kill();
         fixture.disk.delete(SegmentFiles.log(fixture.path(), 0));
 
-        assertThat(fixture.tryOpen()).isInstanceOfSatisfying(OpenResult.Damaged.class, damaged -> assertThat(
-                        damaged.damage().file())
-                .isEqualTo(SegmentFiles.log(fixture.path(), 0)));
+        assertThat(fixture.tryOpen())
+                .isInstanceOfSatisfying(
+                        OpenResult.Damaged.class,
+                        damaged -> assertThat(damaged.damage().file()).isEqualTo(SegmentFiles.log(fixture.path(), 0)));
     }
 
     @Test

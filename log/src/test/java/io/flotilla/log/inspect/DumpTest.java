@@ -117,17 +117,20 @@ class DumpTest {
     void showsSnapshotsIndexesAndTheJournal() throws IOException {
         write();
         dump(false);
-        assertThat(of("snapshot")).last().satisfies(fields -> assertThat(fields)
-                .containsEntry("index", 6L)
-                .containsEntry("endOffset", 3L));
+        assertThat(of("snapshot"))
+                .last()
+                .satisfies(
+                        fields -> assertThat(fields).containsEntry("index", 6L).containsEntry("endOffset", 3L));
         assertThat(of("term-start")).last().isEqualTo(Map.of("term", 3, "index", 1L, "offset", 0L));
         assertThat(of("producer")).last().satisfies(fields -> assertThat(fields).containsEntry("producerId", 99L));
         assertThat(of("offset-index")).isNotEmpty();
         assertThat(of("time-index")).isNotEmpty();
-        assertThat(of("group")).singleElement().satisfies(fields -> assertThat(fields)
-                .containsEntry("term", 3)
-                .containsEntry("votedFor", 7)
-                .containsEntry("partition", 0));
+        assertThat(of("group"))
+                .singleElement()
+                .satisfies(fields -> assertThat(fields)
+                        .containsEntry("term", 3)
+                        .containsEntry("votedFor", 7)
+                        .containsEntry("partition", 0));
         assertThat(of("problem")).isEmpty();
     }
 
@@ -136,8 +139,9 @@ class DumpTest {
         write();
         fixture.disk.flip(SegmentFiles.log(fixture.path(), 0), 16, 3);
         dump(true);
-        assertThat(of("problem")).singleElement().satisfies(fields -> assertThat(fields)
-                .containsEntry("position", 0L));
+        assertThat(of("problem"))
+                .singleElement()
+                .satisfies(fields -> assertThat(fields).containsEntry("position", 0L));
         assertThat(of("record")).hasSize(3);
     }
 }

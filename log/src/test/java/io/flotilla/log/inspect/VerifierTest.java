@@ -224,8 +224,9 @@ class VerifierTest {
         Path journal = RedoJournal.file(LogFixture.ROOT, 0);
         fixture.disk.flip(journal, 512 + 50, 1);
         verify(LogFixture.ROOT);
-        assertThat(damages()).singleElement().satisfies(problem -> assertThat(problem.file())
-                .isEqualTo(journal));
+        assertThat(damages())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.file()).isEqualTo(journal));
     }
 
     @Test
@@ -243,7 +244,8 @@ class VerifierTest {
         Path older = RedoJournal.file(LogFixture.ROOT, 0);
         truncate(older, 2 * 512);
         verify(LogFixture.ROOT);
-        assertThat(damages()).singleElement().satisfies(problem -> assertThat(problem.file())
-                .isEqualTo(older));
+        assertThat(damages())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.file()).isEqualTo(older));
     }
 }

@@ -33,7 +33,8 @@ class ProducerTableTest {
         table.shrink();
 
         assertThat(table.size()).isEqualTo(10);
-        assertThat(producers).allSatisfy(producer -> assertThat(table.get(producer.id))
-                .isSameAs(producer.id < 990 ? null : producer));
+        assertThat(producers)
+                .allSatisfy(
+                        producer -> assertThat(table.get(producer.id)).isSameAs(producer.id < 990 ? null : producer));
     }
 }

@@ -271,13 +271,12 @@ final class Progress {
 
     /** True if the invariants of the fields hold. */
     private boolean isConsistent() {
-        boolean fitsState =
-                switch (state) {
-                    case PROBE -> intent == null && window.isBetween(matchIndex, Long.MAX_VALUE);
-                    case REPLICATE ->
-                        (intent == null || intent instanceof Replicate) && window.isBetween(matchIndex, nextIndex);
-                    case SNAPSHOT -> intent instanceof SendSnapshot && window.count() == 0;
-                };
+        boolean fitsState = switch (state) {
+            case PROBE -> intent == null && window.isBetween(matchIndex, Long.MAX_VALUE);
+            case REPLICATE ->
+                (intent == null || intent instanceof Replicate) && window.isBetween(matchIndex, nextIndex);
+            case SNAPSHOT -> intent instanceof SendSnapshot && window.count() == 0;
+        };
         return fitsState && 0 <= matchIndex && matchIndex < nextIndex;
     }
 

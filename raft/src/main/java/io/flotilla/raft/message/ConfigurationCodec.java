@@ -33,8 +33,9 @@ public final class ConfigurationCodec {
     static void writeIncarnations(ByteBuf out, Configuration configuration) {
         if (!configuration.incarnations().isEmpty()) {
             out.writeShort(configuration.incarnations().size());
-            configuration.incarnations().forEach((node, incarnation) -> out.writeInt(node)
-                    .writeLong(incarnation));
+            configuration
+                    .incarnations()
+                    .forEach((node, incarnation) -> out.writeInt(node).writeLong(incarnation));
         }
     }
 

@@ -93,16 +93,15 @@ public record Trust(State state, @Nullable LostTail lostTail) {
 
     /** Returns what a follower with this trust does about a finding. */
     public Verdict verdictOn(Finding finding) {
-        Action action =
-                switch (finding) {
-                    case SUPERSEDED -> Action.SET_ASIDE;
-                    case DIVERGED -> state == State.ROLLED_BACK ? Action.REFUSE : Action.SET_ASIDE;
-                    case DIVERGED_METADATA -> state == State.ROLLED_BACK ? Action.REFUSE : Action.FOLLOW;
-                    case STALE, MANIFEST_DIFFERS -> isFromSnapshot() ? Action.DELETE : Action.SET_ASIDE;
-                    // A new replica abstains, and copies the removals of its predecessors too.
-                    case ADDED_BACK -> votes() ? Action.SET_ASIDE : Action.FOLLOW;
-                    case OUTDATED -> votes() ? Action.FOLLOW : Action.SET_ASIDE;
-                };
+        Action action = switch (finding) {
+            case SUPERSEDED -> Action.SET_ASIDE;
+            case DIVERGED -> state == State.ROLLED_BACK ? Action.REFUSE : Action.SET_ASIDE;
+            case DIVERGED_METADATA -> state == State.ROLLED_BACK ? Action.REFUSE : Action.FOLLOW;
+            case STALE, MANIFEST_DIFFERS -> isFromSnapshot() ? Action.DELETE : Action.SET_ASIDE;
+            // A new replica abstains, and copies the removals of its predecessors too.
+            case ADDED_BACK -> votes() ? Action.SET_ASIDE : Action.FOLLOW;
+            case OUTDATED -> votes() ? Action.FOLLOW : Action.SET_ASIDE;
+        };
         return new Verdict(finding, action);
     }
 

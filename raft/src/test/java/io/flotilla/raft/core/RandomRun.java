@@ -447,10 +447,11 @@ final class RandomRun {
     /** Everything about this run at this moment, for people. */
     private String describe() {
         StringBuilder all = new StringBuilder(plan.toString());
-        cluster.nodes().forEach(node -> all.append('\n')
-                .append(node.core().status())
-                .append(node.core().trust())
-                .append(node.written()));
+        cluster.nodes()
+                .forEach(node -> all.append('\n')
+                        .append(node.core().status())
+                        .append(node.core().trust())
+                        .append(node.written()));
         return all.append("\n").append(cluster.flights()).toString();
     }
 }

@@ -415,8 +415,9 @@ public final class FaultDriver {
     private void openNothing(SimBroker broker) {
         world.note(broker.name() + " can open no more files");
         broker.disk().openFiles(false);
-        world.after((200 + random.nextLong(4_000)) * SimWorld.MILLIS, () -> broker.disk()
-                .openFiles(true));
+        world.after(
+                (200 + random.nextLong(4_000)) * SimWorld.MILLIS,
+                () -> broker.disk().openFiles(true));
     }
 
     private void replace(SimBroker broker) {

@@ -231,13 +231,12 @@ public final class LinkOperator {
     private void stopped(DescribeMirrorsResponse.Topic topic, DescribeMirrorsResponse.Partition report) {
         Track source = oracle.track(topic.sourceTopicId(), report.partition());
         Track copy = oracle.track(topic.topicId(), report.partition());
-        boolean hasReason =
-                switch (String.valueOf(report.cause())) {
-                    case "diverged" -> Stream.of(source, copy).anyMatch(track -> track != null && track.wasTruncated());
-                    case "source-deleted", "source-recreated" -> from.image().topic(topic.sourceTopicId()) == null;
-                    case "too-far-behind" -> plan.purgesEarly() && KeyedRecords.isKeyed(topic.name());
-                    default -> false;
-                };
+        boolean hasReason = switch (String.valueOf(report.cause())) {
+            case "diverged" -> Stream.of(source, copy).anyMatch(track -> track != null && track.wasTruncated());
+            case "source-deleted", "source-recreated" -> from.image().topic(topic.sourceTopicId()) == null;
+            case "too-far-behind" -> plan.purgesEarly() && KeyedRecords.isKeyed(topic.name());
+            default -> false;
+        };
         if (!hasReason) {
             client.world().fail(topic.name() + " has stopped although its source is healthy: " + report, null);
         } else if (stopped.add(new PartitionId(topic.topicId(), report.partition()))) {

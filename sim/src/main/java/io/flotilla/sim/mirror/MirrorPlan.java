@@ -72,12 +72,11 @@ public record MirrorPlan(
     private static final Set<Fault> LOSE_DATA = EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.DISK_FAILURE);
 
     public static MirrorPlan draw(int standbyBrokers, RandomGenerator random) {
-        Mishap mishap =
-                switch (random.nextInt(8)) {
-                    case 0 -> Mishap.TRUNCATED;
-                    case 1 -> Mishap.RECREATED;
-                    default -> Mishap.NONE;
-                };
+        Mishap mishap = switch (random.nextInt(8)) {
+            case 0 -> Mishap.TRUNCATED;
+            case 1 -> Mishap.RECREATED;
+            default -> Mishap.NONE;
+        };
         boolean endsInFaults = random.nextInt(5) < 2;
         return new MirrorPlan(
                 mishap == Mishap.TRUNCATED || random.nextInt(5) < 2 ? 3 : 1,

@@ -47,8 +47,10 @@ public final class SourceOperator {
 
     private void create(String topic, long delayMs) {
         tasks.add(topic);
-        client.after(delayMs, () -> site.admin()
-                .createTopic(topic, plan.sourceBrokers(), plan.configs(topic), () -> tasks.remove(topic)));
+        client.after(
+                delayMs,
+                () -> site.admin()
+                        .createTopic(topic, plan.sourceBrokers(), plan.configs(topic), () -> tasks.remove(topic)));
     }
 
     /** Plans its changes for a fault phase of this length. */

@@ -347,8 +347,7 @@ public final class Oracle implements ClientOracle {
         IntPredicate has = node -> has(intactReplica(node, leader.id()), index, term);
         if (!decides.test(has)
                 && !world.excuse(
-                        Excuse.VANISHED_REPLICA,
-                        decides.test(has.or(node -> hasVanished(node, leader.id()))))) {
+                        Excuse.VANISHED_REPLICA, decides.test(has.or(node -> hasVanished(node, leader.id()))))) {
             world.fail(where(machine, leader) + " commits index " + index + ", which no majority has on disk", null);
         }
     }
@@ -375,12 +374,12 @@ public final class Oracle implements ClientOracle {
     }
 
     /** A replica on a restored volume learns of that from its peers, and only then meets a leader. */
-private boolean hasVanished(int node, PartitionId partition) {
-    Replica replica = intactReplica(node, partition);
-    return replica == null || (machines.get(node).disk().mayBeOutdated() && replica.leaderId() == RaftCore.NO_NODE);
-}
+    private boolean hasVanished(int node, PartitionId partition) {
+        Replica replica = intactReplica(node, partition);
+        return replica == null || (machines.get(node).disk().mayBeOutdated() && replica.leaderId() == RaftCore.NO_NODE);
+    }
 
-private static boolean has(Replica replica, long index, int term) {
+    private static boolean has(Replica replica, long index, int term) {
         if (replica == null) {
             return false;
         }

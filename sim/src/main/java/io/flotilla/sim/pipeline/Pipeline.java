@@ -170,8 +170,10 @@ public final class Pipeline {
     public int check() {
         List<Workload> running = clients.workloads();
         running.forEach(Workload::conclude);
-        world.runUntil(() -> unfinished(running).isEmpty(), PATIENCE_SECONDS, () -> unfinished(running)
-                .toString());
+        world.runUntil(
+                () -> unfinished(running).isEmpty(),
+                PATIENCE_SECONDS,
+                () -> unfinished(running).toString());
         require(Long.MAX_VALUE, Long.MAX_VALUE);
         stop();
         Map<Partition, List<Event.Read>> read = readAll();

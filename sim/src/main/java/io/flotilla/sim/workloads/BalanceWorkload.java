@@ -87,8 +87,12 @@ public final class BalanceWorkload implements Workload {
 
     private void set(int broker, BrokerState from, BrokerState to) {
         SetBrokerStateRequest request = new SetBrokerStateRequest(broker, to.code(), from.code(), false);
-        client.call(anyBroker(), request, SetBrokerStateResponse.class, TIMEOUT_MS, response -> client.world()
-                .note("broker " + broker + " to " + to.label() + ": " + response));
+        client.call(
+                anyBroker(),
+                request,
+                SetBrokerStateResponse.class,
+                TIMEOUT_MS,
+                response -> client.world().note("broker " + broker + " to " + to.label() + ": " + response));
     }
 
     @Override

@@ -45,10 +45,11 @@ public final class DirectoryMoves {
 
     private static List<String> futures(DescribeLogDirsResponse response) {
         return response.results().stream()
-                .flatMap(directory -> directory.topics().stream().flatMap(topic -> topic.partitions().stream()
-                        .filter(DescribeLogDirsResponse.Partition::isFutureKey)
-                        .map(partition ->
-                                topic.name() + "-" + partition.partitionIndex() + " to " + directory.logDir())))
+                .flatMap(directory -> directory.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(DescribeLogDirsResponse.Partition::isFutureKey)
+                                .map(partition ->
+                                        topic.name() + "-" + partition.partitionIndex() + " to " + directory.logDir())))
                 .toList();
     }
 

@@ -31,12 +31,11 @@ final class RecordValues {
         }
         ByteBuffer value = ByteBuffer.allocate(random.nextInt(MAX_PART_BYTES, MAX_BATCH_BYTES) / records);
         while (value.hasRemaining()) {
-            byte[] part =
-                    switch (random.nextInt(3)) {
-                        case 0 -> new byte[random.nextInt(MAX_PART_BYTES)];
-                        case 1 -> noise(random);
-                        default -> batch(nextOffset + random.nextInt(3), random);
-                    };
+            byte[] part = switch (random.nextInt(3)) {
+                case 0 -> new byte[random.nextInt(MAX_PART_BYTES)];
+                case 1 -> noise(random);
+                default -> batch(nextOffset + random.nextInt(3), random);
+            };
             value.put(part, 0, Math.min(part.length, value.remaining()));
         }
         return value.array();

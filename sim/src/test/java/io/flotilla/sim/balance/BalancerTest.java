@@ -283,9 +283,10 @@ class BalancerTest {
         var request = new IncrementalAlterConfigsRequest(
                 List.of(new IncrementalAlterConfigsRequest.Resource(ConfigResource.BROKER, "", List.of(ceiling))),
                 false);
-        assertThat(cluster.ask(request, IncrementalAlterConfigsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        request,
+                        IncrementalAlterConfigsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
 
         cluster.runUntil(() -> image().topic("pinned").replicas().equals(List.of(List.of(4, 2, 3))));

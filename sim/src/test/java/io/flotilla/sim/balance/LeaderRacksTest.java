@@ -56,9 +56,10 @@ class LeaderRacksTest {
                         .build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(more, CreatePartitionsResponse.class, r -> r.results()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        more,
+                        CreatePartitionsResponse.class,
+                        r -> r.results().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
         cluster.runUntil(
                 () -> image().topic("orders").partitions() == 8 && !leaders().contains(0));
@@ -210,8 +211,12 @@ class LeaderRacksTest {
     }
 
     private IncrementalAlterConfigsResponse.Resource alter(IncrementalAlterConfigsRequest request) {
-        return cluster.await(cluster.call(CONTACT, request, 1, IncrementalAlterConfigsResponse.class, r -> r.responses()
-                .get(0)));
+        return cluster.await(cluster.call(
+                CONTACT,
+                request,
+                1,
+                IncrementalAlterConfigsResponse.class,
+                r -> r.responses().get(0)));
     }
 
     private void create(int partitions, String preference) {
@@ -231,9 +236,10 @@ class LeaderRacksTest {
                 .topics(List.of(topic.build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(request, CreateTopicsResponse.class, r -> r.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        request,
+                        CreateTopicsResponse.class,
+                        r -> r.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
         cluster.runUntil(() -> image().topic("orders") != null && !leaders().contains(0));
     }

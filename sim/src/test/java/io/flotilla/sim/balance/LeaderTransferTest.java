@@ -108,11 +108,14 @@ class LeaderTransferTest {
         ElectLeadersRequest request = ElectLeadersRequest.builder()
                 .topicPartitions(List.of(new ElectLeadersRequest.Topic("t", List.of(0))))
                 .build();
-        return cluster.ask(request, ElectLeadersResponse.class, answer -> answer.replicaElectionResults()
-                .get(0)
-                .partitionResult()
-                .get(0)
-                .errorCode());
+        return cluster.ask(
+                request,
+                ElectLeadersResponse.class,
+                answer -> answer.replicaElectionResults()
+                        .get(0)
+                        .partitionResult()
+                        .get(0)
+                        .errorCode());
     }
 
     private void create(String topic, int partitions, Integer... replicas) {
@@ -127,9 +130,10 @@ class LeaderTransferTest {
                         .build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        create,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
         cluster.run(500);
     }

@@ -67,7 +67,11 @@ class ReportedSpaceTest {
 
     private DescribeLogDirsResponse.LogDir describe() {
         var request = DescribeLogDirsRequest.builder().topics(null).build();
-        return cluster.await(cluster.call(1, request, 4, DescribeLogDirsResponse.class, response -> response.results()
-                .get(0)));
+        return cluster.await(cluster.call(
+                1,
+                request,
+                4,
+                DescribeLogDirsResponse.class,
+                response -> response.results().get(0)));
     }
 }

@@ -72,8 +72,11 @@ class SlowLeaderTest {
 
     private boolean reportsSlowDisk(int broker) {
         var request = new DescribeLogDirsRequest(List.of(), true);
-        return cluster.await(cluster.call(broker, request, 4, DescribeLogDirsResponse.class, answer -> answer.results()
-                .get(0)
-                .isSlow()));
+        return cluster.await(cluster.call(
+                broker,
+                request,
+                4,
+                DescribeLogDirsResponse.class,
+                answer -> answer.results().get(0).isSlow()));
     }
 }

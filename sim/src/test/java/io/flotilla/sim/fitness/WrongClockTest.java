@@ -166,10 +166,11 @@ class WrongClockTest {
         ProduceRequest request =
                 PlainRequests.produce(producer, cluster.image(1).topic(topic).id(), new Partition(topic, 0), 10, 5_000);
         var result = cluster.await(cluster.call(
-                cluster.leaderOf(topic + "-0"), request, 13, ProduceResponse.class, response -> response.responses()
-                        .get(0)
-                        .partitionResponses()
-                        .get(0)));
+                cluster.leaderOf(topic + "-0"),
+                request,
+                13,
+                ProduceResponse.class,
+                response -> response.responses().get(0).partitionResponses().get(0)));
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
         return result.logStartOffset();
     }

@@ -66,9 +66,10 @@ class CoordinatorWithoutMetadataTest {
                         .build()))
                 .timeoutMs(5_000)
                 .build();
-        cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                .get(0)
-                .errorCode());
+        cluster.ask(
+                create,
+                CreateTopicsResponse.class,
+                answer -> answer.topics().get(0).errorCode());
         return new Target("t", cluster.image(3).topic("t").id());
     }
 

@@ -56,9 +56,10 @@ class DeletionProtectionTest {
                         .build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(request, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        request,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 

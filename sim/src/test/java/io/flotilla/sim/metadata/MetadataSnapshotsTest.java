@@ -346,8 +346,8 @@ class MetadataSnapshotsTest {
     }
 
     private void awaitEqualImages(int... brokers) {
-        cluster.runUntil(
-                () -> IntStream.of(brokers).allMatch(id -> cluster.broker(id).isReady())
+        cluster.runUntil(() ->
+                IntStream.of(brokers).allMatch(id -> cluster.broker(id).isReady())
                         && IntStream.of(brokers)
                                 .allMatch(id -> cluster.image(id).offset()
                                         == cluster.image(3).offset()));
@@ -386,9 +386,10 @@ class MetadataSnapshotsTest {
     }
 
     private void change() {
-        assertThat(cluster.ask(nextChange(), IncrementalAlterConfigsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        nextChange(),
+                        IncrementalAlterConfigsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 
@@ -438,9 +439,10 @@ class MetadataSnapshotsTest {
                 .topics(List.of(DeleteTopicsRequest.Topic.builder().name(topic).build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(request, DeleteTopicsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        request,
+                        DeleteTopicsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 

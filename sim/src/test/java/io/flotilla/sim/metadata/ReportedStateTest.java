@@ -64,11 +64,12 @@ class ReportedStateTest {
                 .topics(List.of(new DescribeTopicPartitionsRequest.Topic("t")))
                 .build();
         for (int broker : brokers) {
-            var described = cluster.await(
-                    cluster.call(broker, request, 0, DescribeTopicPartitionsResponse.class, answer -> answer.topics()
-                            .get(0)
-                            .partitions()
-                            .get(0)));
+            var described = cluster.await(cluster.call(
+                    broker,
+                    request,
+                    0,
+                    DescribeTopicPartitionsResponse.class,
+                    answer -> answer.topics().get(0).partitions().get(0)));
             assertThat(state(broker))
                     .as("on broker %d", broker)
                     .isEqualTo(new State(leader, inSync, offline))
@@ -109,9 +110,10 @@ class ReportedStateTest {
                         List.of(new AlterConfigsRequest.Config(
                                 "leader.replication.throttled.rate", String.valueOf(bytesPerSecond))))))
                 .build();
-        assertThat(cluster.ask(request, AlterConfigsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        request,
+                        AlterConfigsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 

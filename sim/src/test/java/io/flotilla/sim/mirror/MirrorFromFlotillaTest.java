@@ -76,8 +76,9 @@ class MirrorFromFlotillaTest extends MirrorScenario {
         // The link's record and the topic's.
         cluster.runUntil(() -> metadata.logEndOffset() >= before + 2);
         Replica old = replica(OLD);
-        old.loop().execute(() -> old.writes()
-                .produce(plain("only here"), Acks.MAJORITY, Long.MAX_VALUE / 2, result -> {}));
+        old.loop()
+                .execute(() ->
+                        old.writes().produce(plain("only here"), Acks.MAJORITY, Long.MAX_VALUE / 2, result -> {}));
         assertThat(cluster.await(created)).isZero();
         DescribeMirrorsResponse.Partition report = awaitReport(List.of(OLD), each -> each.state() == STOPPED);
         assertThat(report.cause()).isEqualTo("longer-than-source");

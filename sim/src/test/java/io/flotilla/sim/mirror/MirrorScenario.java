@@ -223,10 +223,12 @@ public abstract class MirrorScenario {
                         .partitionData(List.of(new ProduceRequest.Partition(partition, batch)))
                         .build()))
                 .build();
-        return cluster.await(cluster.call(broker, request, 12, ProduceResponse.class, answer -> answer.responses()
-                .get(0)
-                .partitionResponses()
-                .get(0)));
+        return cluster.await(cluster.call(
+                broker,
+                request,
+                12,
+                ProduceResponse.class,
+                answer -> answer.responses().get(0).partitionResponses().get(0)));
     }
 
     /** Returns {@code offset=value} of what a {@code read_committed} consumer gets from the log's start on. */

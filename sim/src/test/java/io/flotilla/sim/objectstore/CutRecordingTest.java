@@ -163,8 +163,9 @@ class CutRecordingTest {
         cluster.runUntil(() -> savedEnd() == 0);
         write(producer);
         for (int waitedMs = 0;
-                statuses().noneMatch(status -> String.valueOf(status.cutObstacle())
-                        .contains("open"));
+                statuses()
+                        .noneMatch(
+                                status -> String.valueOf(status.cutObstacle()).contains("open"));
                 waitedMs += 100) {
             assertThat(waitedMs).isLessThan(2 * INTERVAL_MS);
             cluster.run(100);

@@ -189,9 +189,12 @@ class FolderWriterTest {
         List<RemoteObject> objects = LongStream.range(from, from + 10)
                 .mapToObj(offset -> new RemoteObject(ORIGIN, offset, offset + 1, 1, 0, 100, 90, 0, 0))
                 .toList();
-        lists.save(store, new Revision(1, ++position), objects, 4, (out, inline) -> new SavedPartition(
-                        from, Manifest.EMPTY.withObjects(inline))
-                .write(out));
+        lists.save(
+                store,
+                new Revision(1, ++position),
+                objects,
+                4,
+                (out, inline) -> new SavedPartition(from, Manifest.EMPTY.withObjects(inline)).write(out));
         return objects;
     }
 

@@ -190,9 +190,10 @@ class RestoredPartitionTest {
                 .topics(List.of(
                         DeleteTopicsRequest.Topic.builder().name("orders").build()))
                 .build();
-        cluster.ask(delete, DeleteTopicsResponse.class, response -> response.responses()
-                .get(0)
-                .errorCode());
+        cluster.ask(
+                delete,
+                DeleteTopicsResponse.class,
+                response -> response.responses().get(0).errorCode());
         cluster.run(5_000);
         assertThat(topicKeys()).isEqualTo(before);
     }

@@ -76,9 +76,10 @@ final class SavedLog {
     }
 
     private void alter(IncrementalAlterConfigsRequest request) {
-        assertThat(cluster.ask(request, IncrementalAlterConfigsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        request,
+                        IncrementalAlterConfigsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
         cluster.run(500);
     }

@@ -492,9 +492,9 @@ class SupersededHistoryTest {
     private List<String> saved(long supersededMs) {
         List<String> keys = new ArrayList<>();
         RestorePoints points = new RestorePoints(store);
-        List<String> problems = store.inspect(
-                objects -> points.read(points.find(origin, supersededMs), batch -> Records.list(batch, 1 << 20)
-                        .forEach(record -> keys.add(record.keyText()))));
+        List<String> problems = store.inspect(objects -> points.read(
+                points.find(origin, supersededMs),
+                batch -> Records.list(batch, 1 << 20).forEach(record -> keys.add(record.keyText()))));
         assertThat(problems).isEmpty();
         return keys;
     }

@@ -40,8 +40,9 @@ public enum TierScenario {
             int leader = tier.leader();
             Replica replica = tier.replica(leader);
             tier.isolate(leader);
-            replica.loop().execute(() -> replica.retention()
-                    .deleteBelow(replica.highWatermark(), Long.MAX_VALUE / 2, result -> {}));
+            replica.loop()
+                    .execute(() ->
+                            replica.retention().deleteBelow(replica.highWatermark(), Long.MAX_VALUE / 2, result -> {}));
             tier.failOver(leader);
             assertThat(tier.log().logStartOffset()).isZero();
         }

@@ -155,10 +155,12 @@ class ForcedRecoveryTest {
     }
 
     private static void configure(CalmCluster cluster, int broker, IncrementalAlterConfigsRequest request) {
-        short error = cluster.await(
-                cluster.call(broker, request, 1, IncrementalAlterConfigsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()));
+        short error = cluster.await(cluster.call(
+                broker,
+                request,
+                1,
+                IncrementalAlterConfigsResponse.class,
+                answer -> answer.responses().get(0).errorCode()));
         assertThat(error).isZero();
     }
 }

@@ -584,12 +584,12 @@ class RestoredClusterTest {
                 .timeoutMs(1_000)
                 .topicData(List.of(topic))
                 .build();
-        return ErrorCode.of(
-                cluster.await(cluster.call(broker, request, 9, ProduceResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .partitionResponses()
-                        .get(0)
-                        .errorCode())));
+        return ErrorCode.of(cluster.await(cluster.call(
+                broker,
+                request,
+                9,
+                ProduceResponse.class,
+                answer -> answer.responses().get(0).partitionResponses().get(0).errorCode())));
     }
 
     private ByteBuf batch(int broker, String key, String value) {

@@ -46,10 +46,11 @@ class AcksOneTest {
                 .timeoutMs(5_000)
                 .topicData(List.of(topic))
                 .build();
-        return cluster.call(1, request, 12, ProduceResponse.class, answer -> answer.responses()
-                .get(0)
-                .partitionResponses()
-                .get(0)
-                .errorCode());
+        return cluster.call(
+                1,
+                request,
+                12,
+                ProduceResponse.class,
+                answer -> answer.responses().get(0).partitionResponses().get(0).errorCode());
     }
 }

@@ -201,9 +201,10 @@ class BystanderTest {
                         .build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(request, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        request,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
         cluster.runUntil(() -> cluster.leaderOf(topic + "-0") == 1);
         cluster.run(100);

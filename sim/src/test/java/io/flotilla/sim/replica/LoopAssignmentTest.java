@@ -99,9 +99,10 @@ class LoopAssignmentTest {
                 .timeoutMs(5_000)
                 .topics(List.of(topic))
                 .build();
-        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        create,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 

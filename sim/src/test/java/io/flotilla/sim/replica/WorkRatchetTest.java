@@ -141,9 +141,10 @@ class WorkRatchetTest {
                                 .toList())
                         .build()))
                 .build();
-        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        create,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 
@@ -152,9 +153,10 @@ class WorkRatchetTest {
                 .topics(List.of(DeleteTopicsRequest.Topic.builder().name(name).build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(delete, DeleteTopicsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        delete,
+                        DeleteTopicsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 

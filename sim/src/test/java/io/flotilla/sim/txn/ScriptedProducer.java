@@ -75,9 +75,10 @@ public final class ScriptedProducer {
                         .assignments(List.of(new CreateTopicsRequest.Assignment(0, List.of(replicas))))
                         .build()))
                 .build();
-        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        create,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 
@@ -86,9 +87,10 @@ public final class ScriptedProducer {
                 .topics(List.of(DeleteTopicsRequest.Topic.builder().name(name).build()))
                 .timeoutMs(5_000)
                 .build();
-        assertThat(cluster.ask(delete, DeleteTopicsResponse.class, answer -> answer.responses()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        delete,
+                        DeleteTopicsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 

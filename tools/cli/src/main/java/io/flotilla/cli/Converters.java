@@ -31,11 +31,14 @@ final class Converters {
         add(root, boolean.class, Boolean.class, text -> oneOf(text, List.of(true, false)));
         argumentTypes(root).filter(Class::isEnum).distinct().forEach(type -> addEnum(root, type));
         root.registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)
-                .registerConverter(Partitioning.class, name -> Partitioning.named(name)
-                        .orElseThrow(() -> new TypeConversionException(
-                                "'" + name + "' is not allowed; use one of java, librdkafka")))
-                .registerConverter(RecordType.class, name -> RecordType.named(name)
-                        .orElseGet(() -> oneOf(name, List.of(RecordType.values()))))
+                .registerConverter(
+                        Partitioning.class,
+                        name -> Partitioning.named(name)
+                                .orElseThrow(() -> new TypeConversionException(
+                                        "'" + name + "' is not allowed; use one of java, librdkafka")))
+                .registerConverter(
+                        RecordType.class,
+                        name -> RecordType.named(name).orElseGet(() -> oneOf(name, List.of(RecordType.values()))))
                 .registerConverter(PartitionName.class, PartitionName::of)
                 .registerConverter(Instant.class, new TimeArgument(TimeArgument.LOCAL));
     }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "",
             "The first start does this by itself if it may write to the installation. Otherwise run this command once as the"
                     + " installation's owner. It runs three brokers, the usual commands and a load on temporary data."
-+ " Only the command also stores profiles of methods, so run it before a production broker first starts."
+                    + " Only the command also stores profiles of methods, so run it before a production broker first starts."
         })
 final class WarmUpCommand implements Callable<Integer> {
     private static final String TOPIC = "warm-up";

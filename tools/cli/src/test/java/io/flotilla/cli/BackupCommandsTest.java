@@ -116,8 +116,9 @@ class BackupCommandsTest extends CommandFixture {
         output("topic create scratch -p 1 -c backup.enable=true");
         awaitCaughtUp();
         output("topic delete scratch --yes");
-        Await.until("verify names the deleted topic", () -> output("backup verify --json")
-                .contains("scratch"));
+        Await.until(
+                "verify names the deleted topic",
+                () -> output("backup verify --json").contains("scratch"));
 
         output("cluster config set remote.storage.delete.delay.ms=0");
         Await.until(
@@ -183,8 +184,9 @@ class BackupCommandsTest extends CommandFixture {
     }
 
     private void awaitCaughtUp() {
-        Await.until("the backup has caught up", () -> output("backup status --json")
-                .matches("(?s).*\"caughtUp\": ?true.*"));
+        Await.until(
+                "the backup has caught up",
+                () -> output("backup status --json").matches("(?s).*\"caughtUp\": ?true.*"));
     }
 
     private void produce(String topic) {

@@ -180,9 +180,11 @@ class ConsolePreviewsTest {
     void maintenanceOfTheLastBrokerMovesNoLeader() {
         create("alone", Compression.NONE, 0);
 
-        Await.until("the preview counts the leaders that stay", () -> visitor.get("/brokers/1/maintenance")
-                .body()
-                .contains("Maintenance moves no leader to other brokers. The broker keeps leading"));
+        Await.until(
+                "the preview counts the leaders that stay",
+                () -> visitor.get("/brokers/1/maintenance")
+                        .body()
+                        .contains("Maintenance moves no leader to other brokers. The broker keeps leading"));
     }
 
     @ParameterizedTest
@@ -196,12 +198,13 @@ class ConsolePreviewsTest {
 
         Await.until("the quota shows", () -> visitor.get("/quotas").body().contains("client-id=" + name + "&amp;"));
         Await.until("the topic exists", () -> fixture.broker().image().topic(name) != null);
-        Await.until("the subject is registered", () -> visitor.submit(
-                        "/schemas", "type=AVRO&schema=%22string%22&subject=" + pasted)
-                .headers()
-                .firstValue("location")
-                .orElse("")
-                .contains("subject=" + name + "&"));
+        Await.until(
+                "the subject is registered",
+                () -> visitor.submit("/schemas", "type=AVRO&schema=%22string%22&subject=" + pasted)
+                        .headers()
+                        .firstValue("location")
+                        .orElse("")
+                        .contains("subject=" + name + "&"));
     }
 
     @Test
@@ -237,8 +240,10 @@ class ConsolePreviewsTest {
 
         try (KafkaConsumer<byte[], byte[]> consumer = consumer("paused")) {
             consumer.subscribe(List.of("paused"));
-            pollUntil(consumer, "the member has its partition", () -> !consumer.assignment()
-                    .isEmpty());
+            pollUntil(
+                    consumer,
+                    "the member has its partition",
+                    () -> !consumer.assignment().isEmpty());
             new GroupPause(client, "paused").start();
             pollUntil(consumer, "the member has given it up", () -> {
                 Group group = new Groups(client).describe("paused");

@@ -72,27 +72,33 @@ class ConsumeIsolationTest extends CommandFixture {
 
     private FakeKafka broker() throws IOException {
         FakeKafka kafka = new FakeKafka().topic("t", 1);
-        kafka.on(ApiKey.LIST_OFFSETS, ListOffsetsRequest.class, request -> ListOffsetsResponse.builder()
-                .topics(List.of(ListOffsetsResponse.Topic.builder()
-                        .name("t")
-                        .partitions(List.of(ListOffsetsResponse.Partition.builder()
-                                .offset(0)
+        kafka.on(
+                ApiKey.LIST_OFFSETS,
+                ListOffsetsRequest.class,
+                request -> ListOffsetsResponse.builder()
+                        .topics(List.of(ListOffsetsResponse.Topic.builder()
+                                .name("t")
+                                .partitions(List.of(ListOffsetsResponse.Partition.builder()
+                                        .offset(0)
+                                        .build()))
                                 .build()))
-                        .build()))
-                .build());
+                        .build());
         // Not in offset order, which brokers do not promise.
         List<FetchResponse.AbortedTransaction> aborted =
                 List.of(new FetchResponse.AbortedTransaction(2, 9), new FetchResponse.AbortedTransaction(1, 2));
-        return kafka.on(ApiKey.FETCH, FetchRequest.class, request -> FetchResponse.builder()
-                .responses(List.of(FetchResponse.Topic.builder()
-                        .topic("t")
-                        .topicId(FakeKafka.TOPIC_ID)
-                        .partitions(List.of(FetchResponse.Partition.builder()
-                                .abortedTransactions(request.isolationLevel() == 1 ? aborted : null)
-                                .records(log.duplicate())
+        return kafka.on(
+                ApiKey.FETCH,
+                FetchRequest.class,
+                request -> FetchResponse.builder()
+                        .responses(List.of(FetchResponse.Topic.builder()
+                                .topic("t")
+                                .topicId(FakeKafka.TOPIC_ID)
+                                .partitions(List.of(FetchResponse.Partition.builder()
+                                        .abortedTransactions(request.isolationLevel() == 1 ? aborted : null)
+                                        .records(log.duplicate())
+                                        .build()))
                                 .build()))
-                        .build()))
-                .build());
+                        .build());
     }
 
     private void data(long producerId, String value) {

@@ -152,14 +152,17 @@ class ConsumeOnceTest extends CommandFixture {
 
     private static FakeKafka withRecords(int port, String firstValue) throws IOException {
         FakeKafka kafka = new FakeKafka(port).topic("t", 1);
-        kafka.on(ApiKey.LIST_OFFSETS, ListOffsetsRequest.class, request -> ListOffsetsResponse.builder()
-                .topics(List.of(ListOffsetsResponse.Topic.builder()
-                        .name("t")
-                        .partitions(List.of(ListOffsetsResponse.Partition.builder()
-                                .offset(10)
+        kafka.on(
+                ApiKey.LIST_OFFSETS,
+                ListOffsetsRequest.class,
+                request -> ListOffsetsResponse.builder()
+                        .topics(List.of(ListOffsetsResponse.Topic.builder()
+                                .name("t")
+                                .partitions(List.of(ListOffsetsResponse.Partition.builder()
+                                        .offset(10)
+                                        .build()))
                                 .build()))
-                        .build()))
-                .build());
+                        .build());
         kafka.on(ApiKey.FETCH, FetchRequest.class, request -> {
             long from = request.topics().get(0).partitions().get(0).fetchOffset();
             return FetchResponse.builder()

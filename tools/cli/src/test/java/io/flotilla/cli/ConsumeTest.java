@@ -292,33 +292,44 @@ class ConsumeTest {
     /** One member at a time, which leads the group and so assigns the partition to itself. */
     private void answerMembers() {
         HostPort address = HostPort.parse(kafka.bootstrap());
-        kafka.on(ApiKey.FIND_COORDINATOR, FindCoordinatorRequest.class, request -> FindCoordinatorResponse.builder()
-                .coordinators(List.of(FindCoordinatorResponse.Coordinator.builder()
-                        .key("g")
-                        .nodeId(1)
-                        .host(address.host())
-                        .port(address.port())
-                        .build()))
-                .build());
-        kafka.on(ApiKey.JOIN_GROUP, JoinGroupRequest.class, request -> JoinGroupResponse.builder()
-                .generationId(1)
-                .protocolName(request.protocols().get(0).name())
-                .leader("m")
-                .memberId("m")
-                .members(List.of(JoinGroupResponse.Member.builder()
+        kafka.on(
+                ApiKey.FIND_COORDINATOR,
+                FindCoordinatorRequest.class,
+                request -> FindCoordinatorResponse.builder()
+                        .coordinators(List.of(FindCoordinatorResponse.Coordinator.builder()
+                                .key("g")
+                                .nodeId(1)
+                                .host(address.host())
+                                .port(address.port())
+                                .build()))
+                        .build());
+        kafka.on(
+                ApiKey.JOIN_GROUP,
+                JoinGroupRequest.class,
+                request -> JoinGroupResponse.builder()
+                        .generationId(1)
+                        .protocolName(request.protocols().get(0).name())
+                        .leader("m")
                         .memberId("m")
-                        .metadata(request.protocols().get(0).metadata())
-                        .build()))
-                .build());
-        kafka.on(ApiKey.SYNC_GROUP, SyncGroupRequest.class, request -> SyncGroupResponse.builder()
-                .assignment(request.assignments().get(0).assignment())
-                .build());
+                        .members(List.of(JoinGroupResponse.Member.builder()
+                                .memberId("m")
+                                .metadata(request.protocols().get(0).metadata())
+                                .build()))
+                        .build());
+        kafka.on(
+                ApiKey.SYNC_GROUP,
+                SyncGroupRequest.class,
+                request -> SyncGroupResponse.builder()
+                        .assignment(request.assignments().get(0).assignment())
+                        .build());
         kafka.on(ApiKey.HEARTBEAT, HeartbeatRequest.class, request -> {
             heartbeats.release();
             return HeartbeatResponse.builder().build();
         });
-        kafka.on(ApiKey.LEAVE_GROUP, LeaveGroupRequest.class, request -> LeaveGroupResponse.builder()
-                .build());
+        kafka.on(
+                ApiKey.LEAVE_GROUP,
+                LeaveGroupRequest.class,
+                request -> LeaveGroupResponse.builder().build());
     }
 
     private void answerOffsets() {
@@ -333,17 +344,20 @@ class ConsumeTest {
                             .build()))
                     .build();
         });
-        kafka.on(ApiKey.OFFSET_FETCH, OffsetFetchRequest.class, request -> OffsetFetchResponse.builder()
-                .groups(List.of(OffsetFetchResponse.Group.builder()
-                        .groupId("g")
-                        .topics(List.of(OffsetFetchResponse.GroupTopic.builder()
-                                .topicId(FakeKafka.TOPIC_ID)
-                                .partitions(List.of(OffsetFetchResponse.GroupPartition.builder()
-                                        .committedOffset(committed)
+        kafka.on(
+                ApiKey.OFFSET_FETCH,
+                OffsetFetchRequest.class,
+                request -> OffsetFetchResponse.builder()
+                        .groups(List.of(OffsetFetchResponse.Group.builder()
+                                .groupId("g")
+                                .topics(List.of(OffsetFetchResponse.GroupTopic.builder()
+                                        .topicId(FakeKafka.TOPIC_ID)
+                                        .partitions(List.of(OffsetFetchResponse.GroupPartition.builder()
+                                                .committedOffset(committed)
+                                                .build()))
                                         .build()))
                                 .build()))
-                        .build()))
-                .build());
+                        .build());
         kafka.on(ApiKey.OFFSET_COMMIT, OffsetCommitRequest.class, request -> {
             boolean coordinates = coordinatorsGone-- <= 0;
             if (coordinates) {

@@ -207,8 +207,9 @@ class DefaultQueueTest {
                 "earliest"));
         try (var reader = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             start.accept(reader);
-            Await.until("the reader gets the job", () -> !reader.poll(Duration.ofMillis(100))
-                    .isEmpty());
+            Await.until(
+                    "the reader gets the job",
+                    () -> !reader.poll(Duration.ofMillis(100)).isEmpty());
 
             assertThat(run("billing", "group redrive @ --yes").text())
                     .contains("--allow-duplicates")
@@ -231,16 +232,20 @@ class DefaultQueueTest {
         succeeds("billing", "topic alter @ -c retention.ms=1 --yes");
         for (int round = 0; round < 2; round++) {
             succeeds("billing", "topic alter @.control -c retention.ms=1 --yes");
-            Await.until("retention has run", () -> succeeds("billing", "consume @.control --from-beginning --until-end")
-                    .isEmpty());
+            Await.until(
+                    "retention has run",
+                    () -> succeeds("billing", "consume @.control --from-beginning --until-end")
+                            .isEmpty());
             succeeds("billing", "produce @.control");
         }
 
         succeeds("admin", "topic alter " + KEPT + " -c max.message.bytes=" + 2 * LARGE_BYTES);
 
         awaitDead(2);
-        Await.until("retention goes on", () -> succeeds("billing", "consume @ --from-beginning --until-end")
-                .isEmpty());
+        Await.until(
+                "retention goes on",
+                () -> succeeds("billing", "consume @ --from-beginning --until-end")
+                        .isEmpty());
         assertThat(succeeds("billing", "consume " + KEPT + " --from-beginning --until-end")
                         .length())
                 .isGreaterThan(LARGE_BYTES);
@@ -252,8 +257,9 @@ class DefaultQueueTest {
 
         succeeds("billing", "topic trim @ --all --yes");
 
-        Await.until("the queue goes on", () -> !succeeds("billing", "group describe @")
-                .contains("max.message.bytes"));
+        Await.until(
+                "the queue goes on",
+                () -> !succeeds("billing", "group describe @").contains("max.message.bytes"));
         assertThat(run("admin", "cluster health").text()).contains("Share group " + name + " keeps 1 job ");
         assertThat(succeeds("billing", "group redrive @ --yes")).contains("Sent 1 job");
     }
@@ -264,8 +270,9 @@ class DefaultQueueTest {
         succeeds("admin", "topic alter " + KEPT + " -c max.message.bytes=10000 --yes");
         produce("x".repeat(LARGE_BYTES));
         work(DELIVERY_LIMIT, any -> AcknowledgeType.RELEASE);
-        Await.until("the queue reports it", () -> succeeds("billing", "group describe @")
-                .contains("max.message.bytes"));
+        Await.until(
+                "the queue reports it",
+                () -> succeeds("billing", "group describe @").contains("max.message.bytes"));
     }
 
     @Test
@@ -333,8 +340,9 @@ class DefaultQueueTest {
         succeeds("billing", "group alter @ -c errors.deadletterqueue.topic.name=@.dlq");
         produce("x".repeat(LARGE_BYTES));
         work(1, job -> AcknowledgeType.REJECT);
-        Await.until("the queue reports it", () -> succeeds("billing", "group describe @")
-                .contains("max.message.bytes"));
+        Await.until(
+                "the queue reports it",
+                () -> succeeds("billing", "group describe @").contains("max.message.bytes"));
 
         succeeds("billing", "topic alter @.dlq -c max.message.bytes=" + 2 * LARGE_BYTES);
         assertThat(succeeds("billing", "consume @.dlq --from-beginning -n 1").length())

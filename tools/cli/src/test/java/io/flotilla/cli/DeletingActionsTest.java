@@ -520,9 +520,11 @@ class DeletingActionsTest {
             state.add(new Configs(client).describe(Configs.Resource.TOPIC, name));
         }
         for (String group : List.of(name, name + "-share")) {
-            state.add(new Groups(client).find(group).map(found -> found.partitions().stream()
-                    .map(Group.Progress::offset)
-                    .toList()));
+            state.add(new Groups(client)
+                    .find(group)
+                    .map(found -> found.partitions().stream()
+                            .map(Group.Progress::offset)
+                            .toList()));
         }
         state.add(new GroupPause(client, name + "-new").describe().isPresent());
         state.add(new Transactions(client).describe(name).map(Transactions.Transaction::state));

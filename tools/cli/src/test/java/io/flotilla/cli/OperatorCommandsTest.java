@@ -122,10 +122,12 @@ class OperatorCommandsTest extends CommandFixture {
 
             // A new leader knows nothing of the broker that is down.
             prints(0, "broker maintenance 2 on", "Broker 2 is in maintenance", "keeps leading 1 partition that");
-            Await.until("a page calls the log of broker 3 unknown", () -> IntStream.range(0, 6)
-                    .mapToObj(partition -> visitor.get("/topics/orders/partitions/" + partition)
-                            .body())
-                    .anyMatch(page -> page.contains("its log is unknown") && !page.contains(" behind</span>")));
+            Await.until(
+                    "a page calls the log of broker 3 unknown",
+                    () -> IntStream.range(0, 6)
+                            .mapToObj(partition -> visitor.get("/topics/orders/partitions/" + partition)
+                                    .body())
+                            .anyMatch(page -> page.contains("its log is unknown") && !page.contains(" behind</span>")));
             assertThat(visitor.get("/brokers/1/maintenance").body()).contains("moves no leader");
         }
     }

@@ -190,9 +190,10 @@ class ProfileTest extends CommandFixture {
         }
         assertThat(output("profile show")).contains("=" + Path.of("ca.pem").toAbsolutePath());
         try (Stream<Path> paths = Files.walk(home.resolve("xdg/flotilla"))) {
-            assertThat(paths).hasSize(4).allSatisfy(path -> assertThat(
-                            PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-                    .endsWith("------"));
+            assertThat(paths)
+                    .hasSize(4)
+                    .allSatisfy(path -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                            .endsWith("------"));
         }
         assertThat(run("profile create a -b 127.0.0.1:3")).isEqualTo(1);
         assertThat(run("profile create ../a -b 127.0.0.1:3")).isEqualTo(2);

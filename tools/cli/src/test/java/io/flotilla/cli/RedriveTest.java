@@ -302,8 +302,9 @@ class RedriveTest {
         succeeds("group alter @ -c share.record.lock.duration.ms=1000");
         produce(name, Stream.of(job("a"), job("b")));
         try (KafkaShareConsumer<String, String> worker = worker()) {
-            Await.until("the worker has the jobs", () -> !worker.poll(Duration.ofMillis(100))
-                    .isEmpty());
+            Await.until(
+                    "the worker has the jobs",
+                    () -> !worker.poll(Duration.ofMillis(100)).isEmpty());
             Await.until("the command warns", () -> succeeds("group describe @").contains("Locks keep expiring"));
         }
         assertThat(fixture.visitor(fixture.startConsole(Map.of()))

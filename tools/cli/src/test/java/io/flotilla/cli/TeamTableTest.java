@@ -20,8 +20,9 @@ class TeamTableTest {
     @Test
     void theTableHasEveryRemoteCommand() throws IOException {
         List<Row> rows = TeamTable.rows();
-        assertThat(ActionListTest.leaves(Flotilla.commandTree()).filter(command -> rows.stream()
-                        .noneMatch(row -> (row.template() + " ").startsWith(command + " "))))
+        assertThat(ActionListTest.leaves(Flotilla.commandTree())
+                        .filter(command ->
+                                rows.stream().noneMatch(row -> (row.template() + " ").startsWith(command + " "))))
                 .as("the commands that team-commands.txt lacks")
                 .containsExactlyInAnyOrderElementsOf(ActionListTest.items(LOCAL_COMMANDS));
     }

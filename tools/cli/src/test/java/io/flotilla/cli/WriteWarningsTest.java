@@ -217,9 +217,11 @@ class WriteWarningsTest {
         assertThat(run("{\n\"a\": 1\n}\n{\n\"a\": true\n}\n", "produce counts --encode")
                         .err())
                 .contains("line 4:", "tail -n +4");
-        Await.until("the registry answers in time", () -> ok("{}\n", "produce counts")
-                .err()
-                .contains("warning: topic counts has the subject counts-value"));
+        Await.until(
+                "the registry answers in time",
+                () -> ok("{}\n", "produce counts")
+                        .err()
+                        .contains("warning: topic counts has the subject counts-value"));
         assertThat(ok("{}\n", "produce schemaless").err()).doesNotContain("warning");
     }
 

@@ -107,11 +107,14 @@ class ClientTest {
     @Test
     void saysWhereToLookWhenNobodyLeadsTheMetadata() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("t", 1)) {
-            kafka.on(ApiKey.DELETE_TOPICS, ApiMessage.class, request -> DeleteTopicsResponse.builder()
-                    .responses(List.of(DeleteTopicsResponse.Topic.builder()
-                            .errorCode(ErrorCode.NOT_CONTROLLER.code())
-                            .build()))
-                    .build());
+            kafka.on(
+                    ApiKey.DELETE_TOPICS,
+                    ApiMessage.class,
+                    request -> DeleteTopicsResponse.builder()
+                            .responses(List.of(DeleteTopicsResponse.Topic.builder()
+                                    .errorCode(ErrorCode.NOT_CONTROLLER.code())
+                                    .build()))
+                            .build());
             try (KafkaClient client = KafkaClient.connect(kafka.bootstrap(), 300)) {
                 assertThatThrownBy(() -> new Topics(client).delete("t"))
                         .hasMessageContaining("flotilla partition explain __cluster_metadata-0");
@@ -135,10 +138,13 @@ class ClientTest {
                 List.of(ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.REQUEST_TIMED_OUT, ErrorCode.NONE));
         List<Integer> sequences = new ArrayList<>();
         try (FakeKafka kafka = new FakeKafka().topic("t", 1)) {
-            kafka.on(ApiKey.INIT_PRODUCER_ID, InitProducerIdRequest.class, request -> InitProducerIdResponse.builder()
-                    .producerId(42)
-                    .producerEpoch((short) 3)
-                    .build());
+            kafka.on(
+                    ApiKey.INIT_PRODUCER_ID,
+                    InitProducerIdRequest.class,
+                    request -> InitProducerIdResponse.builder()
+                            .producerId(42)
+                            .producerEpoch((short) 3)
+                            .build());
             kafka.on(ApiKey.PRODUCE, ProduceRequest.class, request -> {
                 RecordBatch batch = new RecordBatch();
                 batch.wrap(request.topicData().get(0).partitionData().get(0).records(), 0);

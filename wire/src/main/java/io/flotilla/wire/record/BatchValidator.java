@@ -247,8 +247,10 @@ public final class BatchValidator {
 
         void badTimestamp(int index, long timestamp, BatchLimits limits, long now) {
             time = true;
-            add(index, () -> "timestamp %d is not from %d ms before to %d ms after %d"
-                    .formatted(timestamp, limits.timestampBeforeMaxMs(), limits.timestampAfterMaxMs(), now));
+            add(
+                    index,
+                    () -> "timestamp %d is not from %d ms before to %d ms after %d"
+                            .formatted(timestamp, limits.timestampBeforeMaxMs(), limits.timestampAfterMaxMs(), now));
         }
 
         /** The reason is formatted only if it is kept: a small compressed batch can hold millions of records. */

@@ -52,8 +52,9 @@ class CompressedValidationTest {
 
     private void assertRejected(ByteBuf batch, BatchFault... faults) {
         assertThat(validator.validate(batch, DEFAULTS, NOW))
-                .isInstanceOfSatisfying(BatchCheck.Rejected.class, rejected -> assertThat(rejected.fault())
-                        .isIn(List.of(faults)));
+                .isInstanceOfSatisfying(
+                        BatchCheck.Rejected.class,
+                        rejected -> assertThat(rejected.fault()).isIn(List.of(faults)));
     }
 
     @Test
@@ -138,8 +139,9 @@ class CompressedValidationTest {
         assertThat(validator.validate(batch, BatchLimits.ofSize(1 << 20, size), NOW))
                 .isEqualTo(BatchCheck.VALID);
         assertThat(validator.validate(batch, BatchLimits.ofSize(1 << 20, size - 1), NOW))
-                .isInstanceOfSatisfying(BatchCheck.Rejected.class, rejected -> assertThat(rejected.fault())
-                        .isEqualTo(BatchFault.DECOMPRESSED_TOO_LARGE));
+                .isInstanceOfSatisfying(
+                        BatchCheck.Rejected.class,
+                        rejected -> assertThat(rejected.fault()).isEqualTo(BatchFault.DECOMPRESSED_TOO_LARGE));
     }
 
     @Test

@@ -201,7 +201,8 @@ class CompressionTest {
     }
 
     private static void assertFault(org.assertj.core.api.ThrowableAssert.ThrowingCallable work, BatchFault fault) {
-        assertThatThrownBy(work).isInstanceOfSatisfying(InvalidBatchException.class, e -> assertThat(e.fault())
-                .isEqualTo(fault));
+        assertThatThrownBy(work)
+                .isInstanceOfSatisfying(
+                        InvalidBatchException.class, e -> assertThat(e.fault()).isEqualTo(fault));
     }
 }

@@ -70,8 +70,10 @@ class RaftEntryBatchTest {
         assertThat(kafka.isControlBatch()).isTrue();
         assertThat(kafka.countOrNull()).isEqualTo(1);
         assertThat(kafka.lastOffset()).isEqualTo(42);
-        assertThat(kafka).singleElement().satisfies(record -> assertThat(ControlRecordType.parseTypeId(record.key()))
-                .isEqualTo(type.id()));
+        assertThat(kafka)
+                .singleElement()
+                .satisfies(record ->
+                        assertThat(ControlRecordType.parseTypeId(record.key())).isEqualTo(type.id()));
     }
 
     @Test

@@ -71,8 +71,9 @@ class RecompressionTest {
     void refusesWhatUnfoldsTooFar() {
         RecordBatch batch = new RecordBatch().wrap(batch(Compression.ZSTD), 0);
         assertThatThrownBy(() -> Recompression.recompress(ALLOCATOR, batch, Compression.LZ4, 9, 100, 1 << 20))
-                .isInstanceOfSatisfying(InvalidBatchException.class, e -> assertThat(e.fault())
-                        .isEqualTo(BatchFault.DECOMPRESSED_TOO_LARGE));
+                .isInstanceOfSatisfying(
+                        InvalidBatchException.class,
+                        e -> assertThat(e.fault()).isEqualTo(BatchFault.DECOMPRESSED_TOO_LARGE));
     }
 
     @Test

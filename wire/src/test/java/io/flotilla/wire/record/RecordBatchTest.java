@@ -177,8 +177,9 @@ class RecordBatchTest {
         ByteBuf bytes = producerBatch(Compression.NONE, 1);
         bytes.setShort(RecordBatch.ATTRIBUTES, 6);
         assertThatThrownBy(batch.wrap(resealed(bytes), 0)::compression)
-                .isInstanceOfSatisfying(InvalidBatchException.class, e -> assertThat(e.fault())
-                        .isEqualTo(BatchFault.UNKNOWN_COMPRESSION));
+                .isInstanceOfSatisfying(
+                        InvalidBatchException.class,
+                        e -> assertThat(e.fault()).isEqualTo(BatchFault.UNKNOWN_COMPRESSION));
     }
 
     /** A header of random fields that Kafka can still be asked about. */

@@ -39,8 +39,12 @@ public record RestartingFleet(String name, Access access, int atPercent, int eve
     private void live(Run run, double until) throws IOException, InterruptedException {
         var leaders = List.copyOf(run.partitionsByLeader(name).entrySet());
         RawRequest metadata = RawRequest.metadata(List.of(name));
-        try (Fleet fleet = Fleet.start(run, name, access, clients, client -> leaders.get(client % leaders.size())
-                .getKey())) {
+        try (Fleet fleet = Fleet.start(
+                run,
+                name,
+                access,
+                clients,
+                client -> leaders.get(client % leaders.size()).getKey())) {
             fleet.each((client, connection) -> {
                 connection
                         .call(metadata, MetadataResponseData.class)

@@ -54,8 +54,9 @@ public record ScrapedGroups(String name, Access access, int groups, int partitio
         var specs = IntStream.range(step * GROUPS_PER_STEP, (step + 1) * GROUPS_PER_STEP)
                 .boxed()
                 .collect(toMap(n -> name + "-" + n % groups, n -> new ListConsumerGroupOffsetsSpec()));
-        var commits = specs.keySet().stream().map(id -> admin.alterConsumerGroupOffsets(id, offsets(id, step))
-                .all());
+        var commits = specs.keySet().stream()
+                .map(id ->
+                        admin.alterConsumerGroupOffsets(id, offsets(id, step)).all());
         KafkaFuture.allOf(commits.toArray(KafkaFuture<?>[]::new)).get();
         var found = admin.listConsumerGroupOffsets(specs).all().get();
         if (!specs.keySet().stream().allMatch(id -> offsets(id, step).equals(found.get(id)))) {

@@ -34,9 +34,10 @@ public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, A
         Stream<String> settings = request.resources().stream()
                 .flatMap(resource -> resource.configs().stream())
                 .map(AlterConfigsRequest.Config::name);
-        return sources.of(context, groups).thenCompose(read -> cordons.rulesFor(settings)
-                .thenCompose(rules -> leader.run(
-                        controller -> controller.alterConfigs(request, context.permissions(), read, rules))));
+        return sources.of(context, groups)
+                .thenCompose(read -> cordons.rulesFor(settings)
+                        .thenCompose(rules -> leader.run(
+                                controller -> controller.alterConfigs(request, context.permissions(), read, rules))));
     }
 
     @Override

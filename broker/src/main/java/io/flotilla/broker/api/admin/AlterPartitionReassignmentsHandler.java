@@ -32,10 +32,11 @@ public final class AlterPartitionReassignmentsHandler
     public List<Change> changes(
             AlterPartitionReassignmentsRequest request, AlterPartitionReassignmentsResponse response) {
         Map<String, String> targets = new TreeMap<>();
-        request.topics().forEach(topic -> topic.partitions()
-                .forEach(partition -> targets.put(
-                        topic.name() + "-" + partition.partitionIndex(),
-                        partition.replicas() == null ? "cancel" : "replicas " + partition.replicas())));
+        request.topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(partition -> targets.put(
+                                topic.name() + "-" + partition.partitionIndex(),
+                                partition.replicas() == null ? "cancel" : "replicas " + partition.replicas())));
         return response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .map(partition -> Change.ofTopic(

@@ -59,8 +59,10 @@ public final class AlterReplicaLogDirsHandler
     @Override
     public List<Change> changes(AlterReplicaLogDirsRequest request, AlterReplicaLogDirsResponse response) {
         Map<String, String> targets = new TreeMap<>();
-        request.dirs().forEach(dir -> dir.topics().forEach(topic -> topic.partitions()
-                .forEach(partition -> targets.put(topic.name() + "-" + partition, dir.path()))));
+        request.dirs()
+                .forEach(dir -> dir.topics()
+                        .forEach(topic -> topic.partitions()
+                                .forEach(partition -> targets.put(topic.name() + "-" + partition, dir.path()))));
         return response.results().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .map(partition -> Change.ofTopic(
@@ -81,9 +83,12 @@ public final class AlterReplicaLogDirsHandler
     /** A partition that is named twice goes to the last of its directories. */
     private static List<Asked> asked(AlterReplicaLogDirsRequest request) {
         Map<Map.Entry<String, Integer>, Asked> all = new LinkedHashMap<>();
-        request.dirs().forEach(dir -> dir.topics().forEach(topic -> topic.partitions()
-                .forEach(partition ->
-                        all.put(Map.entry(topic.name(), partition), new Asked(topic.name(), partition, dir.path())))));
+        request.dirs()
+                .forEach(dir -> dir.topics()
+                        .forEach(topic -> topic.partitions()
+                                .forEach(partition -> all.put(
+                                        Map.entry(topic.name(), partition),
+                                        new Asked(topic.name(), partition, dir.path())))));
         return List.copyOf(all.values());
     }
 

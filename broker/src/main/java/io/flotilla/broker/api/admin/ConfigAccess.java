@@ -31,12 +31,11 @@ final class ConfigAccess {
 
     /** Checks a right on a configuration resource. All but topics and groups belong to the cluster. */
     static ErrorCode check(Permissions permissions, Operation operation, byte configType, String name) {
-        ResourceType type =
-                switch (configType) {
-                    case ConfigResource.TOPIC -> ResourceType.TOPIC;
-                    case ConfigResource.GROUP -> ResourceType.GROUP;
-                    default -> ResourceType.CLUSTER;
-                };
+        ResourceType type = switch (configType) {
+            case ConfigResource.TOPIC -> ResourceType.TOPIC;
+            case ConfigResource.GROUP -> ResourceType.GROUP;
+            default -> ResourceType.CLUSTER;
+        };
         String resource = type == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : name;
         return permissions.check(operation, type, resource) ? ErrorCode.NONE : type.denial();
     }
@@ -58,15 +57,14 @@ final class ConfigAccess {
 
         /** Returns the audit record of a requested resource. */
         Change change(byte configType, String name, short errorCode) {
-            String type =
-                    switch (configType) {
-                        case ConfigResource.TOPIC -> "TOPIC";
-                        case ConfigResource.GROUP -> "GROUP";
-                        case ConfigResource.CLIENT_METRICS -> "CLIENT_METRICS";
-                        case ConfigResource.BROKER -> "BROKER";
-                        case ConfigResource.BROKER_LOGGER -> "BROKER_LOGGER";
-                        default -> "UNKNOWN";
-                    };
+            String type = switch (configType) {
+                case ConfigResource.TOPIC -> "TOPIC";
+                case ConfigResource.GROUP -> "GROUP";
+                case ConfigResource.CLIENT_METRICS -> "CLIENT_METRICS";
+                case ConfigResource.BROKER -> "BROKER";
+                case ConfigResource.BROKER_LOGGER -> "BROKER_LOGGER";
+                default -> "UNKNOWN";
+            };
             return new Change(
                     type, name, Objects.requireNonNull(settings.get(new ConfigResource(configType, name))), errorCode);
         }

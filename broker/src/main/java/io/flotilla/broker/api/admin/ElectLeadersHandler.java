@@ -100,8 +100,9 @@ public final class ElectLeadersHandler implements Handler<ElectLeadersRequest, E
 
     private static Map<String, SortedSet<Integer>> asked(ElectLeadersRequest request) {
         Map<String, SortedSet<Integer>> asked = new TreeMap<>();
-        request.topicPartitions().forEach(topic -> asked.computeIfAbsent(topic.topic(), name -> new TreeSet<>())
-                .addAll(topic.partitions()));
+        request.topicPartitions()
+                .forEach(topic -> asked.computeIfAbsent(topic.topic(), name -> new TreeSet<>())
+                        .addAll(topic.partitions()));
         return asked;
     }
 

@@ -49,9 +49,10 @@ public final class IncrementalAlterConfigsHandler
             Stream<String> settings = request.resources().stream()
                     .flatMap(resource -> resource.configs().stream())
                     .map(IncrementalAlterConfigsRequest.Config::name);
-            return sources.of(context, groups).thenCompose(read -> cordons.rulesFor(settings)
-                    .thenCompose(rules -> leader.run(
-                            controller -> controller.alterConfigs(request, context.permissions(), read, rules))));
+            return sources.of(context, groups)
+                    .thenCompose(read -> cordons.rulesFor(settings)
+                            .thenCompose(rules -> leader.run(controller ->
+                                    controller.alterConfigs(request, context.permissions(), read, rules))));
         }
         return CompletableFuture.completedFuture(IncrementalAlterConfigsResponse.builder()
                 .responses(request.resources().stream()

@@ -41,11 +41,15 @@ public record SourceTopics(Function<String, CompletableFuture<Collection<Partiti
             return CompletableFuture.completedFuture(Map.of());
         }
         Map<String, Set<UUID>> found = new ConcurrentHashMap<>();
-        return Futures.gatherInSlices(context.loop(), asked, group -> partitions
-                        .apply(group)
-                        .thenAccept(read -> found.put(
-                                group, read.stream().map(PartitionId::topicId).collect(Collectors.toSet())))
-                        .handle((nothing, failure) -> group))
+        return Futures.gatherInSlices(
+                        context.loop(),
+                        asked,
+                        group -> partitions
+                                .apply(group)
+                                .thenAccept(read -> found.put(
+                                        group,
+                                        read.stream().map(PartitionId::topicId).collect(Collectors.toSet())))
+                                .handle((nothing, failure) -> group))
                 .thenApply(all -> found);
     }
 }

@@ -56,20 +56,23 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
         record Key(String topic, int partition) {}
         Set<Key> seen = new HashSet<>();
         Set<Key> twice = new HashSet<>();
-        request.topics().forEach(topic -> topic.partitions().forEach(partition -> {
-            Key key = new Key(topic.name(), partition.partitionIndex());
-            if (!seen.add(key)) {
-                twice.add(key);
-            }
-        }));
+        request.topics()
+                .forEach(topic -> topic.partitions().forEach(partition -> {
+                    Key key = new Key(topic.name(), partition.partitionIndex());
+                    if (!seen.add(key)) {
+                        twice.add(key);
+                    }
+                }));
         MetadataImage image = partitions.image();
-        return Futures.gather(request.topics(), topic -> Futures.gather(topic.partitions(), partition -> {
-                            Key key = new Key(topic.name(), partition.partitionIndex());
-                            return twice.contains(key)
-                                    ? failed(partition, ErrorCode.INVALID_REQUEST)
-                                    : answer(context, image.topic(topic.name()), partition, readCommitted);
-                        })
-                        .thenApply(answers -> new ListOffsetsResponse.Topic(topic.name(), answers)))
+        return Futures.gather(
+                        request.topics(),
+                        topic -> Futures.gather(topic.partitions(), partition -> {
+                                    Key key = new Key(topic.name(), partition.partitionIndex());
+                                    return twice.contains(key)
+                                            ? failed(partition, ErrorCode.INVALID_REQUEST)
+                                            : answer(context, image.topic(topic.name()), partition, readCommitted);
+                                })
+                                .thenApply(answers -> new ListOffsetsResponse.Topic(topic.name(), answers)))
                 .thenApply(ListOffsetsHandler::response);
     }
 

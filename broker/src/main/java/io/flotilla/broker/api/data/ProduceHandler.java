@@ -190,8 +190,14 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         } else {
             answers.elsewhere.add(
                     replica.appendLoop(),
-                    () -> Steps.take(answers.future, () -> replica.writes()
-                            .produce(batch, acks, deadlineNanos, result -> answers.set(slot, found.id(), result))));
+                    () -> Steps.take(
+                            answers.future,
+                            () -> replica.writes()
+                                    .produce(
+                                            batch,
+                                            acks,
+                                            deadlineNanos,
+                                            result -> answers.set(slot, found.id(), result))));
         }
         if (answers.isDispatched) {
             answers.elsewhere.post();
@@ -373,12 +379,11 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
 
         /** As in Kafka, a batch that the log itself refuses also learns where the log starts. */
         private long logStartOffset(PartitionId id, ProduceResult result) {
-            boolean byLog =
-                    switch (result.error()) {
-                        case OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_TIMESTAMP, INVALID_RECORD -> true;
-                        case INVALID_PRODUCER_EPOCH -> request.transactionalId() == null;
-                        default -> false;
-                    };
+            boolean byLog = switch (result.error()) {
+                case OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_TIMESTAMP, INVALID_RECORD -> true;
+                case INVALID_PRODUCER_EPOCH -> request.transactionalId() == null;
+                default -> false;
+            };
             ReplicaView replica = byLog && id != null
                     ? partitions
                             .find(partitions.image().topic(id.topicId()), true, id.partition())

@@ -95,7 +95,8 @@ public final class ConsumerGroupHeartbeatHandler
             RequestContext context, ConsumerGroupHeartbeatRequest request, String memberId, Caller caller) {
         return GroupCalls.reply(
                 coordinators.submit(
-                        request.groupId(), machine -> machine.calledBy(request.groupId(), context.principal())
+                        request.groupId(),
+                        machine -> machine.calledBy(request.groupId(), context.principal())
                                 .type(ConsumerGroups.class)
                                 .heartbeat(request, memberId, caller)),
                 Function.identity());

@@ -54,9 +54,11 @@ public final class JoinGroupHandler implements Handler<JoinGroupRequest, JoinGro
                 request.protocolType(),
                 request.reason());
         return GroupCalls.reply(
-                coordinators.submitWaiting(request.groupId(), requestBytes, machine -> machine.calledBy(
-                                request.groupId(), context.principal())
-                        .join(command)),
+                coordinators.submitWaiting(
+                        request.groupId(),
+                        requestBytes,
+                        machine -> machine.calledBy(request.groupId(), context.principal())
+                                .join(command)),
                 result -> response(context, result));
     }
 

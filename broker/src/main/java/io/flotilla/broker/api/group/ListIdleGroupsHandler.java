@@ -36,15 +36,17 @@ public final class ListIdleGroupsHandler implements Handler<ListIdleGroupsReques
         Permissions permissions = context.permissions();
         boolean seesAll = permissions.hasOnCluster(Operation.DESCRIBE);
         long now = clock.millis();
-        return GroupCalls.reply(coordinators.readAll(GroupMachine::activity), lists -> ListIdleGroupsResponse.builder()
-                .groups(lists.stream()
-                        .flatMap(List::stream)
-                        .filter(group -> !group.isInUse() && group.lastUsedMs() > 0)
-                        .filter(group ->
-                                seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))
-                        .map(group -> new ListIdleGroupsResponse.Group(
-                                group.groupId(), Math.max(0, now - group.lastUsedMs()), group.isCopied()))
-                        .toList())
-                .build());
+        return GroupCalls.reply(
+                coordinators.readAll(GroupMachine::activity),
+                lists -> ListIdleGroupsResponse.builder()
+                        .groups(lists.stream()
+                                .flatMap(List::stream)
+                                .filter(group -> !group.isInUse() && group.lastUsedMs() > 0)
+                                .filter(group -> seesAll
+                                        || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))
+                                .map(group -> new ListIdleGroupsResponse.Group(
+                                        group.groupId(), Math.max(0, now - group.lastUsedMs()), group.isCopied()))
+                                .toList())
+                        .build());
     }
 }

@@ -63,12 +63,13 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
     @Override
     public List<Change> changes(OffsetDeleteRequest request, OffsetDeleteResponse response) {
         List<Change> changes = new ArrayList<>();
-        response.topics().forEach(topic -> topic.partitions()
-                .forEach(partition -> changes.add(new Change(
-                        ResourceType.GROUP.name(),
-                        request.groupId(),
-                        "offset of " + topic.name() + "-" + partition.partitionIndex(),
-                        partition.errorCode()))));
+        response.topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(partition -> changes.add(new Change(
+                                ResourceType.GROUP.name(),
+                                request.groupId(),
+                                "offset of " + topic.name() + "-" + partition.partitionIndex(),
+                                partition.errorCode()))));
         return changes.isEmpty()
                 ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode()))
                 : changes;

@@ -191,8 +191,10 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
             }
         }
         return GroupCalls.part(
-                read(loop, group.groupId(), machine -> checked(machine, group)
-                        .fetch(group.groupId(), partitions, requireStable)),
+                read(
+                        loop,
+                        group.groupId(),
+                        machine -> checked(machine, group).fetch(group.groupId(), partitions, requireStable)),
                 offsets -> found(group, image, byId, offsets.iterator()),
                 error -> failed(group, error));
     }
@@ -200,9 +202,12 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     private CompletableFuture<OffsetFetchResponse.Group> fetchAll(
             EventLoop loop, OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
         return GroupCalls.part(
-                read(loop, group.groupId(), machine -> checked(machine, group)
-                        .withCheckedOffsets(group.groupId())
-                        .fetchAll(group.groupId(), requireStable)),
+                read(
+                        loop,
+                        group.groupId(),
+                        machine -> checked(machine, group)
+                                .withCheckedOffsets(group.groupId())
+                                .fetchAll(group.groupId(), requireStable)),
                 all -> everything(group, image, byId, all),
                 error -> failed(group, error));
     }

@@ -81,22 +81,24 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         List<Asked> asked = request.topics() == null ? all(image) : asked(request, image);
         return (request.brief() ? notable(asked) : CompletableFuture.completedFuture(asked))
                 .thenCompose(chosen -> Futures.gather(chosen, this::describe))
-                .thenCombine(shards.silences(), (described, silences) -> DescribeReplicasResponse.builder()
-                        .brokerId(nodeId)
-                        .metadataOffset(image.offset())
-                        .peers(peers(image, silences))
-                        .linkedPeers(linked)
-                        .replicas(described)
-                        .omitted(asked.size() - described.size())
-                        .clusterId(clusters.own().id())
-                        .foundingId(clusters.own().foundingId())
-                        .foreignCallers(clusters.foreign().entrySet().stream()
-                                .map(caller -> new ForeignCaller(
-                                        caller.getKey(),
-                                        caller.getValue().id(),
-                                        caller.getValue().foundingId()))
-                                .toList())
-                        .build());
+                .thenCombine(
+                        shards.silences(),
+                        (described, silences) -> DescribeReplicasResponse.builder()
+                                .brokerId(nodeId)
+                                .metadataOffset(image.offset())
+                                .peers(peers(image, silences))
+                                .linkedPeers(linked)
+                                .replicas(described)
+                                .omitted(asked.size() - described.size())
+                                .clusterId(clusters.own().id())
+                                .foundingId(clusters.own().foundingId())
+                                .foreignCallers(clusters.foreign().entrySet().stream()
+                                        .map(caller -> new ForeignCaller(
+                                                caller.getKey(),
+                                                caller.getValue().id(),
+                                                caller.getValue().foundingId()))
+                                        .toList())
+                                .build());
     }
 
     @Override

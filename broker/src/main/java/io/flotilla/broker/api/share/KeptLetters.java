@@ -46,10 +46,12 @@ public record KeptLetters(Partitions partitions, GroupPositions positions) {
                         .map(log -> new ListReadersRequest.Partition(log.id(), 0, 0))
                         .toList())
                 .build();
-        return positions.ask(request, TIMEOUT_MS).thenApply(found -> logs.stream()
-                .map(log -> log.unsent(found.readers()))
-                .filter(kept -> kept.letters() > 0)
-                .toList());
+        return positions
+                .ask(request, TIMEOUT_MS)
+                .thenApply(found -> logs.stream()
+                        .map(log -> log.unsent(found.readers()))
+                        .filter(kept -> kept.letters() > 0)
+                        .toList());
     }
 
     private List<Log> logsWithLetters(Predicate<BuiltInDeadLetterTopic> visible) {

@@ -164,8 +164,9 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
         for (PartitionId id : session.added()) {
             ReplicaView replica = requests.find(context, id).replica();
             if (replica != null) {
-                replica.clientLoop(SharePartitions.class).execute(() -> requests.partitions()
-                        .verify(replica, session.member().groupId()));
+                replica.clientLoop(SharePartitions.class)
+                        .execute(() -> requests.partitions()
+                                .verify(replica, session.member().groupId()));
             }
         }
     }

@@ -97,8 +97,10 @@ public record ShareRequests(FeatureGate gate, Partitions replicas, SharePartitio
         } catch (ApiException e) {
             return CompletableFuture.completedFuture(new AcknowledgeResult(e.error(), e.getMessage()));
         }
-        return found.replica().clientLoop(SharePartitions.class).call(() -> partitions
-                .acknowledge(found.replica(), member.groupId(), member.memberId(), runs)
-                .toCompletableFuture());
+        return found.replica()
+                .clientLoop(SharePartitions.class)
+                .call(() -> partitions
+                        .acknowledge(found.replica(), member.groupId(), member.memberId(), runs)
+                        .toCompletableFuture());
     }
 }

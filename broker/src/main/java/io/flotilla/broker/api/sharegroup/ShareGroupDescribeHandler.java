@@ -33,10 +33,14 @@ public final class ShareGroupDescribeHandler implements Handler<ShareGroupDescri
     @Override
     public CompletableFuture<ShareGroupDescribeResponse> handle(
             RequestContext context, ShareGroupDescribeRequest request) {
-        return groups.copyEach(context.loop(), Repeats.limit(request.groupIds()), id -> describe(id)
-                        .thenApply(group ->
-                                authorized(group, context.permissions(), request.includeAuthorizedOperations()))
-                        .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(id, error, message))))
+        return groups.copyEach(
+                        context.loop(),
+                        Repeats.limit(request.groupIds()),
+                        id -> describe(id)
+                                .thenApply(group ->
+                                        authorized(group, context.permissions(), request.includeAuthorizedOperations()))
+                                .exceptionally(
+                                        ShareGroupCalls.refusal((error, message) -> refused(id, error, message))))
                 .thenApply(described -> new ShareGroupDescribeResponse(0, described));
     }
 

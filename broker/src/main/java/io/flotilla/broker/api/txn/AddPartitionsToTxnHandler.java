@@ -72,8 +72,10 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
             Access.demand(context, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.v3AndBelowTransactionalId());
         }
         return Futures.gatherInSlices(
-                        context.loop(), transactions(context, request), transaction -> run(context, transaction)
-                                .thenApply(errors -> result(context, transaction, errors)))
+                        context.loop(),
+                        transactions(context, request),
+                        transaction ->
+                                run(context, transaction).thenApply(errors -> result(context, transaction, errors)))
                 .thenApply(results -> response(context, results).build());
     }
 

@@ -49,11 +49,12 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
         }
         String transactionalId = request.transactionalId();
         if (transactionalId != null) {
-            return initTransactional(context, request).thenApply(result -> InitProducerIdResponse.builder()
-                    .errorCode(Fencing.code(result.error(), context, FENCED_SINCE))
-                    .producerId(result.producer().id())
-                    .producerEpoch(result.producer().epoch())
-                    .build());
+            return initTransactional(context, request)
+                    .thenApply(result -> InitProducerIdResponse.builder()
+                            .errorCode(Fencing.code(result.error(), context, FENCED_SINCE))
+                            .producerId(result.producer().id())
+                            .producerEpoch(result.producer().epoch())
+                            .build());
         }
         return ids.next().thenApply(id -> {
             if (id.isEmpty()) {

@@ -200,7 +200,9 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
                 offsets);
         return verify(request, context.apiVersion() >= V2_SINCE)
                 .thenCompose(write -> groups.submit(
-                        request.groupId(), write, machine -> machine.calledBy(request.groupId(), context.principal())
+                        request.groupId(),
+                        write,
+                        machine -> machine.calledBy(request.groupId(), context.principal())
                                 .commitInTransaction(command)));
     }
 

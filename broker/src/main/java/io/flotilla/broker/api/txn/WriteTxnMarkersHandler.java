@@ -61,11 +61,14 @@ public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequ
         for (int i = 0; i < request.markers().size(); i++) {
             WriteTxnMarkersRequest.Marker marker = request.markers().get(i);
             String what = (marker.transactionResult() ? "commit" : "abort") + " for producer " + marker.producerId();
-            response.markers().get(i).topics().forEach(topic -> topic.partitions()
-                    .forEach(partition -> changes.add(Change.ofTopic(
-                            topic.name(),
-                            what + " in partition " + partition.partitionIndex(),
-                            partition.errorCode()))));
+            response.markers()
+                    .get(i)
+                    .topics()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(partition -> changes.add(Change.ofTopic(
+                                    topic.name(),
+                                    what + " in partition " + partition.partitionIndex(),
+                                    partition.errorCode()))));
         }
         return changes;
     }

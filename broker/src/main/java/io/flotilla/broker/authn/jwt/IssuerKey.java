@@ -67,13 +67,12 @@ final class IssuerKey {
             }
         }
         try {
-            Check check =
-                    switch (String.valueOf(key.get("kty"))) {
-                        case "RSA" -> using(new RSASSAVerifier(RSAKey.parse(key)));
-                        case "EC" -> using(new ECDSAVerifier(ECKey.parse(key)));
-                        case "OKP" -> edwards(key);
-                        default -> throw new ParseException("kty must be RSA, EC or OKP", 0);
-                    };
+            Check check = switch (String.valueOf(key.get("kty"))) {
+                case "RSA" -> using(new RSASSAVerifier(RSAKey.parse(key)));
+                case "EC" -> using(new ECDSAVerifier(ECKey.parse(key)));
+                case "OKP" -> edwards(key);
+                default -> throw new ParseException("kty must be RSA, EC or OKP", 0);
+            };
             return new IssuerKey(jwk.get("kid"), check);
         } catch (JOSEException | GeneralSecurityException | RuntimeException e) {
             throw new ParseException(String.valueOf(e.getMessage()), 0);

@@ -52,8 +52,10 @@ public final class Planner {
 
     /** Whether a broker is being decommissioned or is gone, and still has replicas. */
     public static boolean hasLeavingBroker(ClusterLoad cluster) {
-        return cluster.brokers().stream().filter(BrokerLoad::isLeaving).anyMatch(broker -> cluster.partitions().stream()
-                .anyMatch(partition -> partition.replicas().contains(broker.id())));
+        return cluster.brokers().stream()
+                .filter(BrokerLoad::isLeaving)
+                .anyMatch(broker -> cluster.partitions().stream()
+                        .anyMatch(partition -> partition.replicas().contains(broker.id())));
     }
 
     public static Plan plan(ClusterLoad cluster, Scope scope) {

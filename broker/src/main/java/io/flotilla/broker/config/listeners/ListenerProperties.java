@@ -27,9 +27,11 @@ public final class ListenerProperties {
     public static final Section ADDRESSES = new Section();
 
     public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = ADDRESSES
-            .parsed("controller.quorum.bootstrap.servers", ValueType.LIST, "host:port,...", text -> items(text).stream()
-                    .map(HostPort::parse)
-                    .toList())
+            .parsed(
+                    "controller.quorum.bootstrap.servers",
+                    ValueType.LIST,
+                    "host:port,...",
+                    text -> items(text).stream().map(HostPort::parse).toList())
             .emptyIsUnset()
             .doc(
                     "Without `controller.quorum.voters` it may name only this broker, which then forms a cluster of its own."

@@ -188,11 +188,15 @@ public final class TlsProperties {
     /** Defines a property that names an implementation. Any but those of the JDK and Kafka may hold checks that the user relies on. */
     static Property.Draft<String> builtIn(String name, ValueType type, String... known) {
         String allowed = String.join(" or ", known);
-        return Property.parsed(name, type, allowed, text -> Stream.of(known)
-                        .filter(text::equalsIgnoreCase)
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException("must be " + allowed
-                                + "; Flotilla loads no plugin classes, and ignoring this one would be unsafe")))
+        return Property.parsed(
+                        name,
+                        type,
+                        allowed,
+                        text -> Stream.of(known)
+                                .filter(text::equalsIgnoreCase)
+                                .findFirst()
+                                .orElseThrow(() -> new IllegalArgumentException("must be " + allowed
+                                        + "; Flotilla loads no plugin classes, and ignoring this one would be unsafe")))
                 .emptyIsUnset()
                 .perListener();
     }

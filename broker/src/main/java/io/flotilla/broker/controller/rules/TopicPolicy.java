@@ -114,8 +114,10 @@ public final class TopicPolicy {
     /** Checks the table that a new or changed topic claims. */
     public void checkTable(String topic, Map<String, String> before, Map<String, String> after, ConfigLayers layers) {
         TableClaims.newClaim(topic, before, after, layers)
-                .ifPresent(table ->
-                        check(topic, defaults -> TopicUse.NONE, (rule, defaults) -> Stream.ofNullable(rule.table())
+                .ifPresent(table -> check(
+                        topic,
+                        defaults -> TopicUse.NONE,
+                        (rule, defaults) -> Stream.ofNullable(rule.table())
                                 .filter(allowed -> !allowed.regex().matches(table))
                                 .map(allowed -> "its Iceberg table must match '%s', not %s; set iceberg.table"
                                         .formatted(allowed.match(), table))));

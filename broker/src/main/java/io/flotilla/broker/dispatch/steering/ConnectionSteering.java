@@ -48,11 +48,10 @@ public final class ConnectionSteering {
 
     /** Whether a request is about the cluster as a whole, and from a client that needs steering. */
     public static boolean applies(Route route, @Nullable String clientId) {
-        boolean isAboutCluster =
-                switch (route.api()) {
-                    case METADATA, FIND_COORDINATOR, DESCRIBE_CLUSTER, DESCRIBE_TOPIC_PARTITIONS -> true;
-                    default -> route.onController();
-                };
+        boolean isAboutCluster = switch (route.api()) {
+            case METADATA, FIND_COORDINATOR, DESCRIBE_CLUSTER, DESCRIBE_TOPIC_PARTITIONS -> true;
+            default -> route.onController();
+        };
         return isAboutCluster && (clientId == null || !OPERATOR_TOOLS.contains(clientId));
     }
 

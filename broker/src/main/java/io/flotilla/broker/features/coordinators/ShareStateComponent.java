@@ -107,7 +107,9 @@ public final class ShareStateComponent implements Component {
     private static <Q extends ApiRequest<R>, R extends ApiMessage> Handler<Q, R> betweenBrokers(
             Class<Q> requestType, Function<Q, CompletableFuture<R>> command) {
         return Handler.of(
-                requestType, Access.cluster(Operation.CLUSTER_ACTION), (context, request) -> command.apply(request)
+                requestType,
+                Access.cluster(Operation.CLUSTER_ACTION),
+                (context, request) -> command.apply(request)
                         .exceptionally(failure -> request.errorResponse(
                                 CoordinatorException.errorOf(failure).code(), null)));
     }

@@ -54,8 +54,9 @@ record CoordinatorBrokers(BrokerParts parts, CoordinatorHealth coordinators) imp
     public void handOver(PartitionId partition, Set<Integer> brokers) {
         ReplicaView replica = parts.replicas().get(partition);
         if (replica != null) {
-            replica.loop().execute(() -> replica.leadership()
-                    .handOver(brokers::contains, "its coordinator does not fit the heap"));
+            replica.loop()
+                    .execute(() ->
+                            replica.leadership().handOver(brokers::contains, "its coordinator does not fit the heap"));
         }
     }
 }

@@ -118,10 +118,16 @@ public final class LogDirComponent implements Component {
     }
 
     private void report(String name, String help, Function<DiskLoad, Double> value) {
-        parts.metrics().labelledGauge(name, help, "directory", () -> directories
-                .working()
-                .collect(Collectors.toMap(
-                        directory -> directory.path().toString(), directory -> value.apply(directory.load()))));
+        parts.metrics()
+                .labelledGauge(
+                        name,
+                        help,
+                        "directory",
+                        () -> directories
+                                .working()
+                                .collect(Collectors.toMap(
+                                        directory -> directory.path().toString(),
+                                        directory -> value.apply(directory.load()))));
     }
 
     @Override

@@ -142,8 +142,9 @@ final class ClassicMembers implements ClassicProtocol {
             case STABLE -> progress.epoch() < group.targetEpoch();
             case UNRELEASED ->
                 progress.epoch() < group.targetEpoch()
-                        || group.target(memberId).stream().allMatch(partition -> group.otherHolders(memberId, partition)
-                                .isEmpty());
+                        || group.target(memberId).stream()
+                                .allMatch(partition ->
+                                        group.otherHolders(memberId, partition).isEmpty());
         };
     }
 

@@ -39,19 +39,18 @@ public record Trigger(RebalanceCause cause, Member member, String reason) {
     @Override
     public String toString() {
         String who = "member " + member.id();
-        String what =
-                switch (cause) {
-                    case JOINED -> who + " joins";
-                    case REJOINED -> who + " joins again";
-                    case SUBSCRIPTION -> who + " joins again with other topics";
-                    case LEFT -> "members left";
-                    case POLL_INTERVAL -> who + " missed its poll interval";
-                    case SESSION_EXPIRED -> who + " gave no sign of life for its session timeout";
-                    case TOPICS -> "topics changed";
-                    case PAUSED -> "paused";
-                    case RESUMED -> "resumed";
-                    case OTHER -> member.id().isEmpty() ? "" : who;
-                };
+        String what = switch (cause) {
+            case JOINED -> who + " joins";
+            case REJOINED -> who + " joins again";
+            case SUBSCRIPTION -> who + " joins again with other topics";
+            case LEFT -> "members left";
+            case POLL_INTERVAL -> who + " missed its poll interval";
+            case SESSION_EXPIRED -> who + " gave no sign of life for its session timeout";
+            case TOPICS -> "topics changed";
+            case PAUSED -> "paused";
+            case RESUMED -> "resumed";
+            case OTHER -> member.id().isEmpty() ? "" : who;
+        };
         return what + (what.isEmpty() || reason.isEmpty() ? "" : ": ") + reason;
     }
 }

@@ -200,8 +200,9 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
             change.requireHeap();
         }
         Held<ErrorCode> caller = new Held<>();
-        Runnable start = () -> work.get().whenComplete((done, failure) -> context.timers()
-                .execute(() -> unlock(groupId, failure, onSuccess, caller)));
+        Runnable start = () -> work.get()
+                .whenComplete(
+                        (done, failure) -> context.timers().execute(() -> unlock(groupId, failure, onSuccess, caller)));
         locked.add(groupId);
         return new Outcome<>(change.finish(true).records(), ErrorCode.NONE, caller, List.of())
                 .then(List.of(new FollowUp.AfterCommit(start)));

@@ -380,9 +380,10 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
         int epoch = command.generation();
         boolean accepted = epoch == progress.epoch()
                 || (epoch < progress.epoch()
-                        && command.offsets().stream().allMatch(offset -> reader(group.state(), offset.partition())
-                                .filter(task -> progress.holdsSince(task, epoch))
-                                .isPresent()));
+                        && command.offsets().stream()
+                                .allMatch(offset -> reader(group.state(), offset.partition())
+                                        .filter(task -> progress.holdsSince(task, epoch))
+                                        .isPresent()));
         return accepted ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH;
     }
 

@@ -76,12 +76,11 @@ public record TaskCopy(TaskId task, Role role) implements Comparable<TaskCopy> {
             Function<E, List<Integer>> partitions) {
         SortedSet<TaskCopy> copies = new TreeSet<>();
         for (Role role : Role.values()) {
-            for (E element :
-                    switch (role) {
-                        case ACTIVE -> active;
-                        case STANDBY -> standby;
-                        case WARMUP -> warmup;
-                    }) {
+            for (E element : switch (role) {
+                case ACTIVE -> active;
+                case STANDBY -> standby;
+                case WARMUP -> warmup;
+            }) {
                 for (int partition : partitions.apply(element)) {
                     copies.add(new TaskCopy(new TaskId(subtopology.apply(element), partition), role));
                 }

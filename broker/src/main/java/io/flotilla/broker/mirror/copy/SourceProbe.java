@@ -56,14 +56,16 @@ final class SourceProbe {
         return readPromotions(source)
                 .thenCompose(nothing -> source.call(startsRequest()))
                 .thenCompose(response -> {
-                    response.topics().forEach(topic -> topic.partitions()
-                            .forEach(start ->
-                                    starts.put(new PartitionKey(topic.name(), start.partitionIndex()), start)));
+                    response.topics()
+                            .forEach(topic -> topic.partitions()
+                                    .forEach(start ->
+                                            starts.put(new PartitionKey(topic.name(), start.partitionIndex()), start)));
                     return source.call(endsRequest());
                 })
                 .thenCompose(response -> {
-                    response.topics().forEach(topic -> topic.partitions()
-                            .forEach(end -> ends.put(new PartitionKey(topic.topic(), end.partition()), end)));
+                    response.topics()
+                            .forEach(topic -> topic.partitions()
+                                    .forEach(end -> ends.put(new PartitionKey(topic.topic(), end.partition()), end)));
                     return source.call(SourceRequests.metadata(asked.keySet()));
                 })
                 .thenApply(metadata -> judge(SourceRequests.topicsOf(metadata), wanted));
@@ -78,8 +80,10 @@ final class SourceProbe {
             if (response.errorCode() != ErrorCode.NONE.code()) {
                 throw SourceException.ofCode(response.errorCode(), "describe mirrors", "DESCRIBE on the cluster");
             }
-            response.links().stream().flatMap(link -> link.topics().stream()).forEach(topic -> topic.partitions()
-                    .forEach(each -> promotions.put(new PartitionKey(topic.name(), each.partition()), each)));
+            response.links().stream()
+                    .flatMap(link -> link.topics().stream())
+                    .forEach(topic -> topic.partitions()
+                            .forEach(each -> promotions.put(new PartitionKey(topic.name(), each.partition()), each)));
         });
     }
 

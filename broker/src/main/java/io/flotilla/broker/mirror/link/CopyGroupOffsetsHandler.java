@@ -94,9 +94,10 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
         if (topic == null) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return Futures.gather(IntStream.range(0, topic.partitions()).boxed().toList(), partition -> work.apply(
-                                new PartitionId(topic.id(), partition))
-                        .handle((done, failure) -> failure == null ? List.of(partition) : List.<Integer>of()))
+        return Futures.gather(
+                        IntStream.range(0, topic.partitions()).boxed().toList(),
+                        partition -> work.apply(new PartitionId(topic.id(), partition))
+                                .handle((done, failure) -> failure == null ? List.of(partition) : List.<Integer>of()))
                 .thenApply(all -> all.stream().flatMap(List::stream).toList());
     }
 

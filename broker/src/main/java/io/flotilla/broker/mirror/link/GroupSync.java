@@ -140,8 +140,8 @@ final class GroupSync {
             }
         }));
         Map<Place, ShareState> states = new HashMap<>();
-        queues.positions.forEach(
-                (id, topics) -> topics.forEach((name, positions) -> positions.forEach((partition, position) -> {
+        queues.positions.forEach((id, topics) ->
+                topics.forEach((name, positions) -> positions.forEach((partition, position) -> {
                     MirrorTopic mirror = round.followed().get(name);
                     if (mirror != null && position.state().isStarted()) {
                         states.put(new Place(id, mirror.topicId(), partition), position.state());
@@ -211,9 +211,10 @@ final class GroupSync {
         if (ahead.isEmpty()) {
             return Futures.done();
         }
-        return LateRecords.claims(round).thenAccept(claims -> ahead.stream()
-                .filter(answer -> !isReturned(answer, source, claims))
-                .forEach(answer -> reportAhead(answer, topics)));
+        return LateRecords.claims(round)
+                .thenAccept(claims -> ahead.stream()
+                        .filter(answer -> !isReturned(answer, source, claims))
+                        .forEach(answer -> reportAhead(answer, topics)));
     }
 
     private boolean isReturned(LocalGroups.Answer answer, SourceGroups source, Map<String, Map<Integer, Long>> claims) {

@@ -118,20 +118,22 @@ final class Inspection {
 
     private CompletableFuture<Result> inspect(SourceView source) {
         String pattern = Objects.requireNonNullElse(request.topics(), existing == null ? ".*" : existing.topics());
-        return services.matchingTopics(link, pattern, source.names()).thenCompose(topics -> checkReading(
-                        source, pattern, topics)
-                .thenRun(() -> MissingSchemas.describe(image, link, pattern, source, topics)
-                        .ifPresent(clause -> warnings.add(0, "The " + clause)))
-                .thenCompose(nothing -> checkGroups(source, pattern, topics))
-                .thenCompose(nothing -> checkAcls(source))
-                .thenCompose(nothing -> checkBrokers())
-                .thenCompose(nothing -> source.mirrors())
-                .thenCompose(theirs -> Futures.inChunks(
-                                topics, 100, chunk -> Futures.gather(chunk, name -> checkName(source, name, theirs)))
-                        .thenCompose(nothing -> checkOldGroups(source, topics, theirs)))
-                .thenRun(this::adviseSecondMove)
-                .thenApply(nothing -> new Result(
-                        source.clusterId(), topics, adopted, mirrorsBack ? sourceAcls : Set.of(), warnings)));
+        return services.matchingTopics(link, pattern, source.names())
+                .thenCompose(topics -> checkReading(source, pattern, topics)
+                        .thenRun(() -> MissingSchemas.describe(image, link, pattern, source, topics)
+                                .ifPresent(clause -> warnings.add(0, "The " + clause)))
+                        .thenCompose(nothing -> checkGroups(source, pattern, topics))
+                        .thenCompose(nothing -> checkAcls(source))
+                        .thenCompose(nothing -> checkBrokers())
+                        .thenCompose(nothing -> source.mirrors())
+                        .thenCompose(theirs -> Futures.inChunks(
+                                        topics,
+                                        100,
+                                        chunk -> Futures.gather(chunk, name -> checkName(source, name, theirs)))
+                                .thenCompose(nothing -> checkOldGroups(source, topics, theirs)))
+                        .thenRun(this::adviseSecondMove)
+                        .thenApply(nothing -> new Result(
+                                source.clusterId(), topics, adopted, mirrorsBack ? sourceAcls : Set.of(), warnings)));
     }
 
     private CompletableFuture<?> checkReading(SourceView source, String pattern, List<String> topics) {

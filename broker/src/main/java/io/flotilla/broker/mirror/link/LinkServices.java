@@ -85,9 +85,11 @@ public record LinkServices(
                 .map(BuiltInDeadLetterTopic::sourceOrSelf)
                 .distinct()
                 .toList();
-        return matching(link, regex, sources).thenApply(Set::copyOf).thenApply(matched -> names.stream()
-                .filter(name -> matched.contains(BuiltInDeadLetterTopic.sourceOrSelf(name)))
-                .toList());
+        return matching(link, regex, sources)
+                .thenApply(Set::copyOf)
+                .thenApply(matched -> names.stream()
+                        .filter(name -> matched.contains(BuiltInDeadLetterTopic.sourceOrSelf(name)))
+                        .toList());
     }
 
     <R> CompletableFuture<R> onLoop(CompletableFuture<R> future) {

@@ -96,9 +96,11 @@ public final class Links implements LinkReports {
         var queues = services.queues()
                 .readAll(machine -> Outcome.read(machine.describeRewinds(mirrors)))
                 .exceptionally(failure -> List.of());
-        return groups.thenCombine(queues, (some, more) -> Stream.concat(some.stream(), more.stream())
-                .flatMap(List::stream)
-                .toList());
+        return groups.thenCombine(
+                queues,
+                (some, more) -> Stream.concat(some.stream(), more.stream())
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     /** Runs a task with the number of a new round, and starts no later round of the link until the task ends. Any thread. */

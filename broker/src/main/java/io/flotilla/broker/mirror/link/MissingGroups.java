@@ -59,8 +59,10 @@ final class MissingGroups {
         return Futures.inChunks(
                 used,
                 GROUPS_AT_A_TIME,
-                chunk -> Futures.gather(chunk, group -> LocalOffsets.lacking(round, group)
-                        .thenAccept(topics -> add(group.groupId(), topics, advice))));
+                chunk -> Futures.gather(
+                        chunk,
+                        group -> LocalOffsets.lacking(round, group)
+                                .thenAccept(topics -> add(group.groupId(), topics, advice))));
     }
 
     /** Adds the groups that the link's pattern leaves out or its user cannot see, and reports all. */

@@ -69,8 +69,9 @@ final class Openings {
                                 "waits for the leader of partition " + closed.getAsInt() + " to open it");
             }
         }
-        waiting = notices.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
-                .toList()));
+        waiting = notices.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().toList()));
         return open;
     }
 }

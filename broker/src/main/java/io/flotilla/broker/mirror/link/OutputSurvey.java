@@ -31,9 +31,10 @@ final class OutputSurvey {
 
     /** The result covers every record that the source committed before the call, also in topics that are newer than the round. */
     CompletableFuture<UnsavedRecords> run() {
-        return SourceView.read(round.source().cluster()).thenCompose(source -> round.services()
-                .matchingTopics(round.link().name(), round.link().topics(), source.names())
-                .thenCompose(matching -> survey(source, matching)));
+        return SourceView.read(round.source().cluster())
+                .thenCompose(source -> round.services()
+                        .matchingTopics(round.link().name(), round.link().topics(), source.names())
+                        .thenCompose(matching -> survey(source, matching)));
     }
 
     /** Names the partitions of some records that {@link #run} has found, in order. */

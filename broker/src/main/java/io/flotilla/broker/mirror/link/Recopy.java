@@ -43,11 +43,15 @@ final class Recopy {
 
     /** Replaces no topic unless the controller would accept all. Fails as {@link Inspection#run} does. */
     CompletableFuture<AlterMirrorResponse> run() {
-        return Inspection.withSource(services, link.name(), link.sourceClusterId(), source -> plan(source)
-                        .thenCompose(nothing -> source.settings(names(), (name, why) -> {
-                            throw why;
-                        }))
-                        .thenApply(settings -> Map.entry(source, settings)))
+        return Inspection.withSource(
+                        services,
+                        link.name(),
+                        link.sourceClusterId(),
+                        source -> plan(source)
+                                .thenCompose(nothing -> source.settings(names(), (name, why) -> {
+                                    throw why;
+                                }))
+                                .thenApply(settings -> Map.entry(source, settings)))
                 .thenCompose(found -> replace(found.getKey(), found.getValue(), true)
                         .thenCompose(nothing ->
                                 request.dryRun() ? Futures.done() : replace(found.getKey(), found.getValue(), false)))
@@ -100,21 +104,23 @@ final class Recopy {
         return Futures.inChunks(
                 planned,
                 50,
-                chunk -> Futures.gather(chunk, local -> services.run(controller -> {
-                            Outcome<Optional<String>> outcome = controller
-                                    .mirrorUpdates()
-                                    .recopy(
-                                            link,
-                                            local,
-                                            source.topic(local.name()),
-                                            Objects.requireNonNull(settings.get(local.name())),
-                                            permissions);
-                            return dryRun ? Outcome.read(outcome.response()) : outcome;
-                        })
-                        .thenAccept(refusal -> refusal.ifPresent(why -> {
-                            throw new ApiException(
-                                    ErrorCode.POLICY_VIOLATION,
-                                    "Topic " + local.name() + " cannot be replaced: " + why);
-                        }))));
+                chunk -> Futures.gather(
+                        chunk,
+                        local -> services.run(controller -> {
+                                    Outcome<Optional<String>> outcome = controller
+                                            .mirrorUpdates()
+                                            .recopy(
+                                                    link,
+                                                    local,
+                                                    source.topic(local.name()),
+                                                    Objects.requireNonNull(settings.get(local.name())),
+                                                    permissions);
+                                    return dryRun ? Outcome.read(outcome.response()) : outcome;
+                                })
+                                .thenAccept(refusal -> refusal.ifPresent(why -> {
+                                    throw new ApiException(
+                                            ErrorCode.POLICY_VIOLATION,
+                                            "Topic " + local.name() + " cannot be replaced: " + why);
+                                }))));
     }
 }

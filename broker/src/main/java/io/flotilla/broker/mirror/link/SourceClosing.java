@@ -138,20 +138,22 @@ final class SourceClosing {
             }
         }
         Hazards refused = new Hazards();
-        return Futures.inChunks(List.copyOf(open.keySet()), TOPICS_PER_REQUEST, chunk -> source.any(
-                                broker -> broker.call(request(chunk)))
-                        .thenAccept(response -> response.responses().forEach(result -> {
-                            String topic = result.resourceName();
-                            if (result.errorCode() != ErrorCode.NONE.code()) {
-                                refused.add(
-                                        Hazards.Kind.OPEN_SOURCE,
-                                        topic,
-                                        explain(topic, result.errorCode(), result.errorMessage()));
-                            } else if (open.containsKey(topic)) {
-                                LOG.info("Link {} has closed topic {} at its source", link, topic);
-                                done.add(open.get(topic));
-                            }
-                        })))
+        return Futures.inChunks(
+                        List.copyOf(open.keySet()),
+                        TOPICS_PER_REQUEST,
+                        chunk -> source.any(broker -> broker.call(request(chunk)))
+                                .thenAccept(response -> response.responses().forEach(result -> {
+                                    String topic = result.resourceName();
+                                    if (result.errorCode() != ErrorCode.NONE.code()) {
+                                        refused.add(
+                                                Hazards.Kind.OPEN_SOURCE,
+                                                topic,
+                                                explain(topic, result.errorCode(), result.errorMessage()));
+                                    } else if (open.containsKey(topic)) {
+                                        LOG.info("Link {} has closed topic {} at its source", link, topic);
+                                        done.add(open.get(topic));
+                                    }
+                                })))
                 .thenApply(nothing -> {
                     refusals = refused.toList();
                     return done;

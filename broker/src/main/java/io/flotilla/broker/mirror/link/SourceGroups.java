@@ -74,17 +74,19 @@ final class SourceGroups {
                     new SourceException(
                             SourceException.Kind.UNAVAILABLE, "Some of the source's groups have no coordinator"));
         }
-        return Futures.gather(source.cluster().brokers(), broker -> broker.call(
-                                ListGroupsRequest.builder().build())
-                        .thenCompose(listed -> matching(services, link, pattern, groups.withOffsets(broker, listed)))
-                        .thenCompose(ids -> groups.fetch(broker, new ArrayDeque<>(ids)))
-                        .exceptionally(failure -> {
-                            groups.failures.put(
-                                    "*",
-                                    new SourceException(
-                                            SourceException.of(failure).kind(), Notices.explain(failure)));
-                            return null;
-                        }))
+        return Futures.gather(
+                        source.cluster().brokers(),
+                        broker -> broker.call(ListGroupsRequest.builder().build())
+                                .thenCompose(
+                                        listed -> matching(services, link, pattern, groups.withOffsets(broker, listed)))
+                                .thenCompose(ids -> groups.fetch(broker, new ArrayDeque<>(ids)))
+                                .exceptionally(failure -> {
+                                    groups.failures.put(
+                                            "*",
+                                            new SourceException(
+                                                    SourceException.of(failure).kind(), Notices.explain(failure)));
+                                    return null;
+                                }))
                 .thenApply(all -> groups);
     }
 
@@ -92,9 +94,11 @@ final class SourceGroups {
     static CompletableFuture<List<String>> matching(
             LinkServices services, String link, String pattern, List<String> ids) {
         List<String> names = ids.stream().flatMap(RedriveGroups::withShareGroup).toList();
-        return services.matching(link, pattern, names).thenApply(Set::copyOf).thenApply(matched -> ids.stream()
-                .filter(id -> RedriveGroups.withShareGroup(id).anyMatch(matched::contains))
-                .toList());
+        return services.matching(link, pattern, names)
+                .thenApply(Set::copyOf)
+                .thenApply(matched -> ids.stream()
+                        .filter(id -> RedriveGroups.withShareGroup(id).anyMatch(matched::contains))
+                        .toList());
     }
 
     /** Whether the group has members at the source. */
@@ -162,26 +166,28 @@ final class SourceGroups {
 
     private void take(String group, OffsetFetchResponse response) {
         check(group, response.errorCode());
-        response.topics().forEach(topic -> topic.partitions()
-                .forEach(each -> take(
-                        group,
-                        topic.name(),
-                        each.partitionIndex(),
-                        each.committedOffset(),
-                        each.metadata(),
-                        each.errorCode())));
+        response.topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(each -> take(
+                                group,
+                                topic.name(),
+                                each.partitionIndex(),
+                                each.committedOffset(),
+                                each.metadata(),
+                                each.errorCode())));
     }
 
     private void take(OffsetFetchResponse.Group group) {
         check(group.groupId(), group.errorCode());
-        group.topics().forEach(topic -> topic.partitions()
-                .forEach(each -> take(
-                        group.groupId(),
-                        topic.name(),
-                        each.partitionIndex(),
-                        each.committedOffset(),
-                        each.metadata(),
-                        each.errorCode())));
+        group.topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(each -> take(
+                                group.groupId(),
+                                topic.name(),
+                                each.partitionIndex(),
+                                each.committedOffset(),
+                                each.metadata(),
+                                each.errorCode())));
     }
 
     private void take(

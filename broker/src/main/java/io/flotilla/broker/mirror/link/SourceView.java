@@ -184,8 +184,10 @@ final class SourceView {
 
     /** Asks a Flotilla source which of its topics are or were mirrors. Kafka, and brokers that do not answer, report none. */
     CompletableFuture<MirrorPartitions> mirrors() {
-        return Futures.gather(source.brokers(), broker -> broker.call(new DescribeMirrorsRequest(null, false))
-                        .handle((response, failure) -> Optional.ofNullable(response)))
+        return Futures.gather(
+                        source.brokers(),
+                        broker -> broker.call(new DescribeMirrorsRequest(null, false))
+                                .handle((response, failure) -> Optional.ofNullable(response)))
                 .thenApply(responses -> new MirrorPartitions(
                         responses.stream().flatMap(Optional::stream).toList(), topic -> true));
     }
@@ -198,18 +200,21 @@ final class SourceView {
                         name, IntStream.range(0, topic.partitions()).boxed().toList())))
                 .build();
         Map<Integer, Long> sizes = new HashMap<>();
-        return Futures.gather(source.brokers(), broker -> broker.call(onDisk)
-                        .thenAccept(response -> response.results().stream()
-                                .flatMap(directory -> directory.topics().stream())
-                                .flatMap(stored -> stored.partitions().stream())
-                                .forEach(each -> sizes.merge(each.partitionIndex(), each.partitionSize(), Math::max)))
-                        .thenCompose(nothing -> broker.call(new DescribeRemoteRequest(List.of(topic.id()))))
-                        .thenAccept(response -> response.partitions()
-                                .forEach(each -> sizes.merge(
-                                        each.partition(),
-                                        each.bytes() + Math.max(0, each.localOnlyBytes()),
-                                        Math::max)))
-                        .exceptionally(failure -> null))
+        return Futures.gather(
+                        source.brokers(),
+                        broker -> broker.call(onDisk)
+                                .thenAccept(response -> response.results().stream()
+                                        .flatMap(directory -> directory.topics().stream())
+                                        .flatMap(stored -> stored.partitions().stream())
+                                        .forEach(each ->
+                                                sizes.merge(each.partitionIndex(), each.partitionSize(), Math::max)))
+                                .thenCompose(nothing -> broker.call(new DescribeRemoteRequest(List.of(topic.id()))))
+                                .thenAccept(response -> response.partitions()
+                                        .forEach(each -> sizes.merge(
+                                                each.partition(),
+                                                each.bytes() + Math.max(0, each.localOnlyBytes()),
+                                                Math::max)))
+                                .exceptionally(failure -> null))
                 .thenApply(all -> sizes.values().stream().reduce(Long::sum).orElse(-1L));
     }
 

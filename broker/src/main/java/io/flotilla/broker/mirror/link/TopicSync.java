@@ -54,8 +54,9 @@ final class TopicSync {
                     List<String> names = Stream.concat(round.followed().keySet().stream(), missing.stream())
                             .toList();
                     return round.source()
-                            .settings(names, (name, why) -> round.notices()
-                                    .add(Notices.Kind.TOPIC, name, why.getMessage()))
+                            .settings(
+                                    names,
+                                    (name, why) -> round.notices().add(Notices.Kind.TOPIC, name, why.getMessage()))
                             .thenCompose(settings -> Futures.inChunks(
                                     names,
                                     TOPICS_AT_A_TIME,
@@ -160,11 +161,12 @@ final class TopicSync {
         MirrorUpdates.SourceTopic source = round.source().topic(name);
         MirrorTopic mirror = round.followed().get(name);
         if (settings != null) {
-            settings.refused().forEach(setting -> round.notices()
-                    .add(
-                            Notices.Kind.SETTING,
-                            name + " " + setting.name() + "=" + setting.value(),
-                            setting.reason() + "; " + setting.advice()));
+            settings.refused()
+                    .forEach(setting -> round.notices()
+                            .add(
+                                    Notices.Kind.SETTING,
+                                    name + " " + setting.name() + "=" + setting.value(),
+                                    setting.reason() + "; " + setting.advice()));
         }
         if (mirror == null) {
             // With this cluster's default retention instead of the source's, the mirror could delete records.

@@ -109,25 +109,27 @@ public final class MirrorDigests {
             DigestMirrorRequest request, MirrorTopic mirror, long limit) {
         Source source = source(mirror);
         Worker digesting = worker();
-        return source.reader.fetch(request, mirror).thenCompose(fetched -> CompletableFuture.supplyAsync(
-                        () -> {
-                            SourceReader.check(fetched.response().errorCode());
-                            for (FetchResponse.Partition partition : partitions(fetched.response())) {
-                                SourceReader.check(partition.errorCode());
-                                source.rate.record(
-                                        partition.records() == null
-                                                ? 0
-                                                : partition.records().readableBytes());
+        return source.reader
+                .fetch(request, mirror)
+                .thenCompose(fetched -> CompletableFuture.supplyAsync(
+                                () -> {
+                                    SourceReader.check(fetched.response().errorCode());
+                                    for (FetchResponse.Partition partition : partitions(fetched.response())) {
+                                        SourceReader.check(partition.errorCode());
+                                        source.rate.record(
+                                                partition.records() == null
+                                                        ? 0
+                                                        : partition.records().readableBytes());
+                                    }
+                                    return digest(digesting, request, mirror, fetched.response(), limit);
+                                },
+                                digesting.thread())
+                        .whenComplete((response, failure) -> {
+                            fetched.release();
+                            if (failure != null) {
+                                loop.execute(source.reader::forgetLeaders);
                             }
-                            return digest(digesting, request, mirror, fetched.response(), limit);
-                        },
-                        digesting.thread())
-                .whenComplete((response, failure) -> {
-                    fetched.release();
-                    if (failure != null) {
-                        loop.execute(source.reader::forgetLeaders);
-                    }
-                }));
+                        }));
     }
 
     /** Through Fetch, which also reads tiered records. */

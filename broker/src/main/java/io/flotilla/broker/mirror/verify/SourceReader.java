@@ -43,8 +43,8 @@ final class SourceReader {
     CompletableFuture<DigestMirrorResponse.Builder> bounds(
             DigestMirrorRequest request, MirrorTopic mirror, DigestMirrorResponse.Builder response) {
         known = null;
-        return explained(
-                leader(request, mirror).thenCompose(leader -> offset(leader, request, EARLIEST, READ_UNCOMMITTED)
+        return explained(leader(request, mirror)
+                .thenCompose(leader -> offset(leader, request, EARLIEST, READ_UNCOMMITTED)
                         .thenApply(response::startOffset)
                         .thenCompose(done -> offset(leader, request, LATEST, READ_COMMITTED))
                         .thenApply(response::stableOffset)

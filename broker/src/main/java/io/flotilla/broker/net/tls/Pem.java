@@ -85,13 +85,11 @@ final class Pem {
         if (key.body().contains("4,ENCRYPTED")) {
             throw new IOException("has a key in OpenSSL's legacy encryption; " + CONVERT);
         }
-        byte[] pkcs8 =
-                switch (key.label()) {
-                    case "ENCRYPTED PRIVATE KEY" -> decrypt(key.bytes(), password);
-                    case "OPENSSH PRIVATE KEY" ->
-                        throw new IOException("has a key in OpenSSH's format; must be PKCS#8");
-                    default -> isPkcs8(key.bytes()) ? key.bytes() : toPkcs8(key.bytes(), certified);
-                };
+        byte[] pkcs8 = switch (key.label()) {
+            case "ENCRYPTED PRIVATE KEY" -> decrypt(key.bytes(), password);
+            case "OPENSSH PRIVATE KEY" -> throw new IOException("has a key in OpenSSH's format; must be PKCS#8");
+            default -> isPkcs8(key.bytes()) ? key.bytes() : toPkcs8(key.bytes(), certified);
+        };
         try {
             return KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException e) {

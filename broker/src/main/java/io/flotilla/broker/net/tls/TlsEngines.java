@@ -189,12 +189,11 @@ public final class TlsEngines implements DialingEngines {
     }
 
     private SslContext server(SslProvider provider, TlsOffer offer) throws IOException {
-        ClientAuth clientAuth =
-                switch (settings.clientAuth()) {
-                    case NONE -> ClientAuth.NONE;
-                    case REQUESTED -> ClientAuth.OPTIONAL;
-                    case REQUIRED -> ClientAuth.REQUIRE;
-                };
+        ClientAuth clientAuth = switch (settings.clientAuth()) {
+            case NONE -> ClientAuth.NONE;
+            case REQUESTED -> ClientAuth.OPTIONAL;
+            case REQUIRED -> ClientAuth.REQUIRE;
+        };
         OwnKeys.Entry only = material.keys().entries().get(0);
         SslContextBuilder builder = provider == SslProvider.JDK
                 ? SslContextBuilder.forServer(material.keys().managers())

@@ -92,17 +92,21 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         }
         return store.clientLoop()
                 .call(() -> led.statuses(request.onlyConfirmed()))
-                .thenCombine(state.status(), (statuses, rest) -> response.partitions(statuses.stream()
-                                .filter(status -> visible.contains(status.id().topicId()))
-                                .map(status -> partition(status, visible))
-                                .toList())
-                        .clusterLagMs(rest.clusterBehindMs())
-                        .groupsLagMs(rest.offsetsBehindMs())
-                        .savesUsers(rest.savesUsers())
-                        .cutLagMs(rest.cutBehindMs())
-                        .cutObstacle(visible.all() ? rest.cutObstacle() : null))
-                .thenCombine(undoable(led, state, visible), (builder, undoable) -> builder.undoable(undoable)
-                        .build());
+                .thenCombine(
+                        state.status(),
+                        (statuses, rest) -> response.partitions(statuses.stream()
+                                        .filter(status ->
+                                                visible.contains(status.id().topicId()))
+                                        .map(status -> partition(status, visible))
+                                        .toList())
+                                .clusterLagMs(rest.clusterBehindMs())
+                                .groupsLagMs(rest.offsetsBehindMs())
+                                .savesUsers(rest.savesUsers())
+                                .cutLagMs(rest.cutBehindMs())
+                                .cutObstacle(visible.all() ? rest.cutObstacle() : null))
+                .thenCombine(
+                        undoable(led, state, visible),
+                        (builder, undoable) -> builder.undoable(undoable).build());
     }
 
     private CompletableFuture<List<DescribeBackupResponse.Deletion>> undoable(

@@ -49,13 +49,16 @@ public record DescribeTopicSizesHandler(LogDirs dirs, MetadataCache metadata, Re
                 .map(unopened -> new Download(
                         unopened.getKey().topicId(), unopened.getKey().partition(), unopened.getValue()))
                 .toList();
-        return dirs.describe(wanted).thenApply(found -> DescribeTopicSizesResponse.builder()
-                .replicas(found.stream()
-                        .flatMap(dir -> dir.replicas().stream())
-                        .map(size -> new Replica(
-                                size.partition().topicId(), size.partition().partition(), size.sizeBytes()))
-                        .toList())
-                .downloads(downloads)
-                .build());
+        return dirs.describe(wanted)
+                .thenApply(found -> DescribeTopicSizesResponse.builder()
+                        .replicas(found.stream()
+                                .flatMap(dir -> dir.replicas().stream())
+                                .map(size -> new Replica(
+                                        size.partition().topicId(),
+                                        size.partition().partition(),
+                                        size.sizeBytes()))
+                                .toList())
+                        .downloads(downloads)
+                        .build());
     }
 }

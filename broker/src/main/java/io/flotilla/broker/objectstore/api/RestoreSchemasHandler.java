@@ -65,9 +65,10 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
             return completedFuture(
                     RestoreSchemasResponse.builder().servingBrokers(others).build());
         }
-        return store.run(objects -> read(objects, request, merge)).thenCompose(problems -> merge.apply(
-                        problems.isEmpty() && !request.backupId().equals(ZERO_UUID), request.dryRun())
-                .thenApply(result -> respond(result, problems)));
+        return store.run(objects -> read(objects, request, merge))
+                .thenCompose(problems -> merge.apply(
+                                problems.isEmpty() && !request.backupId().equals(ZERO_UUID), request.dryRun())
+                        .thenApply(result -> respond(result, problems)));
     }
 
     /** Reads as far as it can, and returns the reasons why that is not all. */

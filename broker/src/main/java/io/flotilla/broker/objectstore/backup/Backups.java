@@ -75,9 +75,9 @@ public final class Backups {
 
     /** The newest state of a partition. One that was restored and has not saved since is still at its base. */
     public SavedPartition partition(Origin origin) throws IOException {
-        Optional<SavedPartition> saved =
-                folders.newestList(manifestFolder(origin), (body, older) -> SavedPartition.readWithStableOffset(body)
-                        .after(older));
+        Optional<SavedPartition> saved = folders.newestList(
+                manifestFolder(origin),
+                (body, older) -> SavedPartition.readWithStableOffset(body).after(older));
         return saved.isPresent() ? saved.get() : base(origin).orElse(SavedPartition.EMPTY);
     }
 

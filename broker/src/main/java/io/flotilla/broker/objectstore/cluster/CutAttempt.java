@@ -66,9 +66,10 @@ final class CutAttempt {
     CompletableFuture<SavedCut> take(LeaderTable leaders) {
         return CompletableFuture.completedFuture(leaders)
                 .thenAccept(this::findBrokers)
-                .thenCompose(nothing -> holdAndMark().exceptionallyCompose(failure -> ask(CutStep.RELEASE)
-                        .handle((answers, another) -> failure)
-                        .thenCompose(CompletableFuture::failedFuture)))
+                .thenCompose(nothing -> holdAndMark()
+                        .exceptionallyCompose(failure -> ask(CutStep.RELEASE)
+                                .handle((answers, another) -> failure)
+                                .thenCompose(CompletableFuture::failedFuture)))
                 .thenCompose(nothing -> ask(CutStep.RELEASE))
                 .thenApply(answers -> {
                     if (!coordinators(answers, scope.transactionCoordinators(), "lost its hold on commits")
@@ -182,10 +183,11 @@ final class CutAttempt {
 
     /** Completes with what an upload waits for, or with nothing if the store has all marked logs. */
     CompletableFuture<Optional<String>> pollUploads() {
-        return ask(CutStep.POLL_UPLOADS).thenApply(answers -> answers.values().stream()
-                .map(TakeCutResponse::uploading)
-                .filter(Objects::nonNull)
-                .findFirst());
+        return ask(CutStep.POLL_UPLOADS)
+                .thenApply(answers -> answers.values().stream()
+                        .map(TakeCutResponse::uploading)
+                        .filter(Objects::nonNull)
+                        .findFirst());
     }
 
     /** Tells all brokers that a restore now takes this cut. Never fails. */

@@ -88,20 +88,19 @@ public final class CutParticipant {
         }
         Part part = latest;
         TakeCutResponse.Builder response = TakeCutResponse.builder();
-        CompletableFuture<TakeCutResponse.Builder> done =
-                switch (step) {
-                    case HOLD_COMMITS ->
-                        transactions.holdCommits(id).thenApply(held -> response.coordinators(coordinators(held)));
-                    case READ_OFFSETS -> readOffsets(part, response);
-                    case MARK_LOGS -> mark(part).thenApply(response::marks);
-                    case RELEASE ->
-                        transactions.releaseCommits(id).thenApply(held -> response.coordinators(coordinators(held)));
-                    case POLL_UPLOADS -> completedFuture(describeUploads(part, response));
-                    case SAVED -> {
-                        saved = part;
-                        yield completedFuture(response);
-                    }
-                };
+        CompletableFuture<TakeCutResponse.Builder> done = switch (step) {
+            case HOLD_COMMITS ->
+                transactions.holdCommits(id).thenApply(held -> response.coordinators(coordinators(held)));
+            case READ_OFFSETS -> readOffsets(part, response);
+            case MARK_LOGS -> mark(part).thenApply(response::marks);
+            case RELEASE ->
+                transactions.releaseCommits(id).thenApply(held -> response.coordinators(coordinators(held)));
+            case POLL_UPLOADS -> completedFuture(describeUploads(part, response));
+            case SAVED -> {
+                saved = part;
+                yield completedFuture(response);
+            }
+        };
         return done.thenApply(TakeCutResponse.Builder::build);
     }
 
@@ -149,15 +148,16 @@ public final class CutParticipant {
         return Futures.gather(coordinators, id -> {
                     TopicInfo internal = Objects.requireNonNull(image.topic(id.topicId()));
                     boolean shared = GroupOffsets.isShared(internal);
-                    return groups.read(internal, id, topics).thenApply(offsets -> offsets.stream()
-                            .map(each -> new Offset(
-                                    each.group(),
-                                    each.topicId(),
-                                    each.partition(),
-                                    each.offset(),
-                                    each.metadata(),
-                                    shared))
-                            .toList());
+                    return groups.read(internal, id, topics)
+                            .thenApply(offsets -> offsets.stream()
+                                    .map(each -> new Offset(
+                                            each.group(),
+                                            each.topicId(),
+                                            each.partition(),
+                                            each.offset(),
+                                            each.metadata(),
+                                            shared))
+                                    .toList());
                 })
                 .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
     }

@@ -67,8 +67,9 @@ final class MetadataBackups {
         }
         changedMs = Objects.requireNonNullElse(changedMs, context.tier().elapsedMs());
         if (image.backupId().equals(ZERO_UUID)) {
-            return claimStoreIf(image, store -> true).thenCompose(claimed -> context.controller()
-                    .run(machine -> machine.backups().assignBackupId()));
+            return claimStoreIf(image, store -> true)
+                    .thenCompose(claimed -> context.controller()
+                            .run(machine -> machine.backups().assignBackupId()));
         }
         return claimStoreIfDue(image).thenCompose(claimed -> claimed ? completedFuture(null) : save(image, revision));
     }

@@ -87,8 +87,9 @@ final class OffsetBackups {
             changedMs.putIfAbsent(coordinator.id(), now);
             Saved last = saved.get(coordinator.id());
             if (last == null || now >= last.nextMs()) {
-                readings.add(safeOffsets(coordinator).thenCompose(safe -> read(coordinator)
-                        .thenApply(offsets -> new Reading(coordinator, offsets, safe))));
+                readings.add(safeOffsets(coordinator)
+                        .thenCompose(safe ->
+                                read(coordinator).thenApply(offsets -> new Reading(coordinator, offsets, safe))));
             }
         }
         if (readings.isEmpty()) {
@@ -155,9 +156,12 @@ final class OffsetBackups {
 
     /** Whether the store has the offsets of this moment. It compares them, because idle consumers commit the same ones again. */
     CompletableFuture<Boolean> isCaughtUp() {
-        return Futures.gather(changed(), coordinator -> read(coordinator)
-                        .handleAsync(
-                                (offsets, failure) -> failure == null && isSaved(coordinator, offsets), context.loop()))
+        return Futures.gather(
+                        changed(),
+                        coordinator -> read(coordinator)
+                                .handleAsync(
+                                        (offsets, failure) -> failure == null && isSaved(coordinator, offsets),
+                                        context.loop()))
                 .thenApply(each -> !each.contains(false));
     }
 

@@ -81,8 +81,9 @@ public final class StateBackups {
         this.cuts = new CutBackups(context, brokers, leaders, takeover, metadata::hasSaved);
         this.kept = new KeptTopics(context);
         TierSettings settings = context.tier().settings();
-        this.audit = new StateAudit(context, () -> Stream.concat(metadata.folders(), offsets.folders())
-                .toList());
+        this.audit = new StateAudit(
+                context,
+                () -> Stream.concat(metadata.folders(), offsets.folders()).toList());
         this.tasks = List.of(
                 task(settings.pollMs(), "check the cluster's state in", audit::poll),
                 task(settings.pollMs(), "save the cluster's state to", metadata::poll),

@@ -68,10 +68,14 @@ final class UnknownTopics {
     private static List<Topic> read(ObjectStore store, MetadataImage image) throws IOException {
         Backups backups = new Backups(store);
         Map<UUID, Topic> listed = new LinkedHashMap<>();
-        backups.supersededClusters(image.clusterId(), image.backupId(), (state, timeMs) -> state.topics().stream()
-                .filter(topic ->
-                        isUnknown(image, topic.topicId()) && !topic.name().equals(TopicNames.SCHEMAS))
-                .forEach(topic -> listed.put(topic.topicId(), new Topic(topic.topicId(), topic.name(), timeMs))));
+        backups.supersededClusters(
+                image.clusterId(),
+                image.backupId(),
+                (state, timeMs) -> state.topics().stream()
+                        .filter(topic -> isUnknown(image, topic.topicId())
+                                && !topic.name().equals(TopicNames.SCHEMAS))
+                        .forEach(topic ->
+                                listed.put(topic.topicId(), new Topic(topic.topicId(), topic.name(), timeMs))));
         List<Topic> saved = new ArrayList<>();
         for (Topic topic : listed.values()) {
             try {

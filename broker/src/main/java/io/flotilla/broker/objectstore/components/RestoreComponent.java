@@ -119,8 +119,10 @@ public final class RestoreComponent implements Component {
                         jobs, controller, parts.metadata(), parts::layers, parts.authorizer(), parts.environment()),
                 new RestoreClusterHandler(
                         jobs, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
-                new RestoreSchemasHandler(store, parts.metadata(), () -> parts.service(SchemaMerge.Factory.class)
-                        .map(SchemaMerge.Factory::start)),
+                new RestoreSchemasHandler(
+                        store,
+                        parts.metadata(),
+                        () -> parts.service(SchemaMerge.Factory.class).map(SchemaMerge.Factory::start)),
                 new VerifyRemoteHandler(store, parts.metadata(), parts.replicas()),
                 new DescribeRemoteHandler(this::storeProblem, parts.metadata(), parts.replicas()));
     }

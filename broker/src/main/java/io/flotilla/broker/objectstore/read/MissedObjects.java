@@ -33,8 +33,9 @@ public final class MissedObjects {
     /** Forgets the missed objects that a manifest names, and returns whether there were any. */
     public boolean takeFrom(Manifest manifest) {
         return !missed.isEmpty()
-                && missed.keySet().removeIf(object -> manifest.find(object.baseOffset())
-                        .filter(object::equals)
-                        .isPresent());
+                && missed.keySet()
+                        .removeIf(object -> manifest.find(object.baseOffset())
+                                .filter(object::equals)
+                                .isPresent());
     }
 }

@@ -133,8 +133,9 @@ public final class RestoredLogs implements LogRestorer {
         }
 
         private CompletableFuture<Progress> download(RestorePoint base) {
-            return call(store -> begin(store, base)).thenCompose(begun -> begun.map(this::run)
-                    .orElseGet(() -> CompletableFuture.completedFuture(Progress.NEEDS_LEADER)));
+            return call(store -> begin(store, base))
+                    .thenCompose(begun -> begun.map(this::run)
+                            .orElseGet(() -> CompletableFuture.completedFuture(Progress.NEEDS_LEADER)));
         }
 
         /** Empty if objects have gone since the other replicas read them. */

@@ -124,8 +124,10 @@ public final class SavedTopicSummary {
                 .overdue(parts.stream().mapToLong(Part::overdue).sum())
                 .added(forks.stream().mapToLong(Fork::added).sum())
                 .addedAtOrigin(forks.stream().mapToLong(Fork::addedAtOrigin).sum());
-        forks.stream().map(Fork::origin).findFirst().ifPresent(origin -> sum.originClusterId(origin.clusterId())
-                .originTopicId(origin.topicId()));
+        forks.stream()
+                .map(Fork::origin)
+                .findFirst()
+                .ifPresent(origin -> sum.originClusterId(origin.clusterId()).originTopicId(origin.topicId()));
         parts.stream().flatMap(part -> part.cutProblem().stream()).findFirst().ifPresent(sum::cutProblem);
         return sum;
     }

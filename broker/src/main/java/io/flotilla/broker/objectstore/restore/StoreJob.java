@@ -32,8 +32,10 @@ public final class StoreJob {
     /** Runs a call for each partition of a topic. All results stay in memory until the last is there, so keep them small. */
     <T> CompletableFuture<List<T>> forEachPartition(int count, IntFunction<StoreCalls.Call<T>> call) {
         partitions.addAndGet(count);
-        return Futures.gather(IntStream.range(0, count).boxed().toList(), partition -> run(call.apply(partition))
-                .whenComplete((result, failure) -> finishedPartitions.incrementAndGet()));
+        return Futures.gather(
+                IntStream.range(0, count).boxed().toList(),
+                partition -> run(call.apply(partition))
+                        .whenComplete((result, failure) -> finishedPartitions.incrementAndGet()));
     }
 
     /** In words for the operator. */

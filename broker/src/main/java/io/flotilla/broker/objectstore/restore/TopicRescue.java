@@ -74,11 +74,12 @@ public record TopicRescue(
                                     .restored(new Origin(image.clusterId(), earlier.topicId(), partition)))
                     .thenApply(bases -> respond(true, bases));
         }
-        return store.run(this::readTopic).thenCompose(saved -> create(saved, newId, List.of(), true)
-                .thenCompose(
-                        valid -> forEach(saved.partitions(), partition -> objects -> adopt(objects, newId, partition)))
-                .thenCompose(bases ->
-                        create(saved, newId, bases, request.dryRun()).thenApply(created -> respond(false, bases))));
+        return store.run(this::readTopic)
+                .thenCompose(saved -> create(saved, newId, List.of(), true)
+                        .thenCompose(valid ->
+                                forEach(saved.partitions(), partition -> objects -> adopt(objects, newId, partition)))
+                        .thenCompose(bases -> create(saved, newId, bases, request.dryRun())
+                                .thenApply(created -> respond(false, bases))));
     }
 
     /** Stands for the source in the metadata. The source's own id would make the new topic its heir, and rule out an undeletion. */

@@ -101,10 +101,12 @@ public final class TopicRestore {
                                 .thenCompose(saved -> readCut(saved, recent))
                                 .thenCompose(
                                         cut -> describe(earlier).thenApply(parts -> respond(true, parts, offsets, cut)))
-                        : store.run(this::readTopic).thenCompose(saved -> readCut(Optional.of(saved), recent)
-                                .thenCompose(cut -> remember(cut, saved))
-                                .thenCompose(cut -> restore(newId, creation(saved, layers), cut, mayPassAborts(offsets))
-                                        .thenApply(parts -> respond(false, parts, offsets, cut)))));
+                        : store.run(this::readTopic)
+                                .thenCompose(saved -> readCut(Optional.of(saved), recent)
+                                        .thenCompose(cut -> remember(cut, saved))
+                                        .thenCompose(cut -> restore(
+                                                        newId, creation(saved, layers), cut, mayPassAborts(offsets))
+                                                .thenApply(parts -> respond(false, parts, offsets, cut)))));
     }
 
     /** The other halves of a deleted topic's transactions are still here, and schemas must not fall behind any record. */

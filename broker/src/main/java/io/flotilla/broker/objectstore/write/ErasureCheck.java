@@ -94,8 +94,9 @@ public final class ErasureCheck {
     private NavigableSet<String> borrowedKeys(ObjectStore store) throws IOException {
         Origin origin = leader.origin();
         NavigableSet<String> keys = new TreeSet<>();
-        new RestorePoints(store).base(origin).ifPresent(base -> base.objects()
-                .forEach(object -> keys.add(base.key(object))));
+        new RestorePoints(store)
+                .base(origin)
+                .ifPresent(base -> base.objects().forEach(object -> keys.add(base.key(object))));
         UndoList.read(store, origin).keys().forEach(keys::add);
         keys.removeIf(key -> key.startsWith(origin.prefix()) || key.startsWith(origin.copyPrefix()));
         return keys;

@@ -85,8 +85,10 @@ final class Expiry implements Job {
         if (!gate.predatesRecovery(leader.log().manifest().epochAt(fromOffset))) {
             return CompletableFuture.completedFuture(null);
         }
-        return store.run(replica.loop(), objects -> new ObjectLookup(objects)
-                        .startingBelow(leader.origin().prefix(), toOffset))
+        return store.run(
+                        replica.loop(),
+                        objects -> new ObjectLookup(objects)
+                                .startingBelow(leader.origin().prefix(), toOffset))
                 .thenCompose(listed -> gate.delete(
                         listed.stream().map(ObjectStore.Listed::key).toList(), DeletionGate.Source.LISTING));
     }

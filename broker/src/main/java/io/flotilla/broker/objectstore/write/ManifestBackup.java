@@ -77,9 +77,11 @@ final class ManifestBackup implements Job {
 
     private boolean save(ObjectStore store, Revision revision, SavedPartition partition) throws ObjectStoreException {
         return writer.save(
-                store, revision, partition.manifest().objects(), services.maxInlineObjects(), (out, inline) -> partition
-                        .withObjects(inline)
-                        .writeWithStableOffset(out));
+                store,
+                revision,
+                partition.manifest().objects(),
+                services.maxInlineObjects(),
+                (out, inline) -> partition.withObjects(inline).writeWithStableOffset(out));
     }
 
     /** The log start of this term's last save; -1 before the first. */

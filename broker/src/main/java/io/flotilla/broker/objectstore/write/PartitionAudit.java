@@ -116,8 +116,9 @@ final class PartitionAudit implements Job {
     }
 
     private CompletableFuture<Void> checkList(String folder) {
-        return store.run(leader.replica().loop(), objects -> new Folders(objects)
-                        .intactRevision(folder, folders.lastSaveStart(folder)))
+        return store.run(
+                        leader.replica().loop(),
+                        objects -> new Folders(objects).intactRevision(folder, folders.lastSaveStart(folder)))
                 .thenCompose(found -> found.isPresent()
                         ? completedFuture(null)
                         : leader.confirm().thenRun(() -> {

@@ -26,8 +26,8 @@ public final class StoreLosses {
             new AtomicReference<>(new FullAudits(Long.MIN_VALUE, Long.MIN_VALUE, new AtomicLong()));
 
     void add(int objects, String key, long nowMs) {
-        recent.updateAndGet(
-                old -> new Recent(objects + (nowMs - old.lastMs() < REPORT_MS ? old.objects() : 0), key, nowMs));
+        recent.updateAndGet(old ->
+                new Recent(objects + (nowMs - old.lastMs() < REPORT_MS ? old.objects() : 0), key, nowMs));
     }
 
     /** Describes the losses, until a day has passed without one. */

@@ -49,9 +49,10 @@ final class Sweep implements Job {
 
     @Override
     public CompletableFuture<?> run() {
-        return services.store().list(leader.replica().loop(), prefix, after).thenCompose(page -> gate.delete(
-                        candidates(page), DeletionGate.Source.LISTING)
-                .thenRun(() -> passed(page)));
+        return services.store()
+                .list(leader.replica().loop(), prefix, after)
+                .thenCompose(page -> gate.delete(candidates(page), DeletionGate.Source.LISTING)
+                        .thenRun(() -> passed(page)));
     }
 
     /** The gate would read the undo list for each page of the objects on it. */

@@ -25,8 +25,9 @@ public final class Exposition {
         SortedMap<String, List<Line>> families = new TreeMap<>();
         for (Report report : reports) {
             String client = SeriesName.labelsOf(report.client());
-            report.series().forEach((name, value) -> families.computeIfAbsent(name.family(), first -> new ArrayList<>())
-                    .add(new Line(client, name.labels(), value.number())));
+            report.series()
+                    .forEach((name, value) -> families.computeIfAbsent(name.family(), first -> new ArrayList<>())
+                            .add(new Line(client, name.labels(), value.number())));
         }
         Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
         for (Map.Entry<String, List<Line>> family : families.entrySet()) {

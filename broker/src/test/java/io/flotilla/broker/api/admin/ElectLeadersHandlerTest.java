@@ -90,8 +90,9 @@ class ElectLeadersHandlerTest {
     private Map<Integer, ErrorCode> elect(byte type, Integer... partitions) {
         ElectLeadersResponse response = cluster.ask(handler, 2, request(type, partitions));
         Map<Integer, ErrorCode> results = new TreeMap<>();
-        response.replicaElectionResults().forEach(topic -> topic.partitionResult()
-                .forEach(each -> results.put(each.partitionId(), ErrorCode.of(each.errorCode()))));
+        response.replicaElectionResults()
+                .forEach(topic -> topic.partitionResult()
+                        .forEach(each -> results.put(each.partitionId(), ErrorCode.of(each.errorCode()))));
         return results;
     }
 

@@ -180,8 +180,9 @@ class MetadataLeaderHandlersTest {
                 new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE),
                 7,
                 CreateTopicsRequest.builder().topics(many).build());
-        assertThat(response.topics()).hasSize(9_000).allSatisfy(topic -> assertThat(ErrorCode.of(topic.errorCode()))
-                .isEqualTo(ErrorCode.POLICY_VIOLATION));
+        assertThat(response.topics())
+                .hasSize(9_000)
+                .allSatisfy(topic -> assertThat(ErrorCode.of(topic.errorCode())).isEqualTo(ErrorCode.POLICY_VIOLATION));
         assertThat(cluster.image().topics()).isEmpty();
     }
 

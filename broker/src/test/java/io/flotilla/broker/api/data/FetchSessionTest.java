@@ -298,9 +298,10 @@ class FetchSessionTest {
         List<Integer> served = new ArrayList<>();
         for (int epoch = 1; epoch <= 4; epoch++) {
             FetchResponse response = fetch(request(session, epoch).maxBytes(1500));
-            response.responses().forEach(topic -> topic.partitions().stream()
-                    .filter(partition -> partition.records().isReadable())
-                    .forEach(partition -> served.add(partition.partitionIndex())));
+            response.responses()
+                    .forEach(topic -> topic.partitions().stream()
+                            .filter(partition -> partition.records().isReadable())
+                            .forEach(partition -> served.add(partition.partitionIndex())));
         }
         assertThat(served).containsExactly(0, 1, 0, 1);
     }

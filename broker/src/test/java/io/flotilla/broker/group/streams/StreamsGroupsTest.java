@@ -346,7 +346,8 @@ class StreamsGroupsTest {
 
     static void assertRefused(Runnable request, ErrorCode error) {
         assertThatThrownBy(request::run)
-                .isInstanceOfSatisfying(CoordinatorException.class, refusal -> assertThat(refusal.error())
-                        .isEqualTo(error));
+                .isInstanceOfSatisfying(
+                        CoordinatorException.class,
+                        refusal -> assertThat(refusal.error()).isEqualTo(error));
     }
 }

@@ -107,8 +107,10 @@ final class BackupsTest {
             found.addAll(page.topics());
             cursor = page.cursor();
         }
-        assertThat(found).hasSize(59).doesNotHaveDuplicates().allMatch(entry -> entry.clusterId()
-                .equals("old.cluster"));
+        assertThat(found)
+                .hasSize(59)
+                .doesNotHaveDuplicates()
+                .allMatch(entry -> entry.clusterId().equals("old.cluster"));
         assertThat(pages).isLessThanOrEqualTo(3);
     }
 

@@ -120,9 +120,12 @@ final class ListWriterTest {
     }
 
     private void save(int maxInline) throws IOException {
-        writer.save(store, new Revision(term, ++saves), objects, maxInline, (out, inline) -> new SavedPartition(
-                        0, Manifest.EMPTY.withObjects(inline))
-                .write(out));
+        writer.save(
+                store,
+                new Revision(term, ++saves),
+                objects,
+                maxInline,
+                (out, inline) -> new SavedPartition(0, Manifest.EMPTY.withObjects(inline)).write(out));
         for (String folder : folders.dueFolders(0)) {
             folders.sweep(store, folder, 0);
         }

@@ -113,8 +113,9 @@ final class StateRestoreTest {
     /** Returns the refusals. */
     private List<String> restore(ConfigLayers layers) {
         List<String> refusals = new ArrayList<>();
-        plan(layers).parts(true, true).forEach(part -> part.commands()
-                .forEach(command -> refusals.addAll(fresh.run(command))));
+        plan(layers)
+                .parts(true, true)
+                .forEach(part -> part.commands().forEach(command -> refusals.addAll(fresh.run(command))));
         return refusals;
     }
 

@@ -34,8 +34,9 @@ public final class Jobs {
         boolean continues(ExportTableRequest table) {
             return job.tableId().equals(table.tableId())
                     && job.offsets().lastKey() < table.offsets().size()
-                    && job.offsets().entrySet().stream().allMatch(start -> start.getValue()
-                            .equals(table.offsets().get(start.getKey())));
+                    && job.offsets().entrySet().stream()
+                            .allMatch(start ->
+                                    start.getValue().equals(table.offsets().get(start.getKey())));
         }
     }
 

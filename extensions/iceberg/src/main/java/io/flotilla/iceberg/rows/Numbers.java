@@ -23,14 +23,13 @@ final class Numbers {
         }
         try {
             BigDecimal exact = decimal(number);
-            Number converted =
-                    switch (type.typeId()) {
-                        case INTEGER -> Integer.valueOf(exact.intValue());
-                        case LONG -> Long.valueOf(exact.longValue());
-                        case FLOAT -> Float.valueOf(exact.floatValue());
-                        case DOUBLE -> Double.valueOf(exact.doubleValue());
-                        default -> exact.setScale(((Types.DecimalType) type).scale());
-                    };
+            Number converted = switch (type.typeId()) {
+                case INTEGER -> Integer.valueOf(exact.intValue());
+                case LONG -> Long.valueOf(exact.longValue());
+                case FLOAT -> Float.valueOf(exact.floatValue());
+                case DOUBLE -> Double.valueOf(exact.doubleValue());
+                default -> exact.setScale(((Types.DecimalType) type).scale());
+            };
             boolean tooLong = type instanceof Types.DecimalType column
                     && decimal(converted).precision() > column.precision();
             return !tooLong && decimal(converted).compareTo(exact) == 0 ? converted : null;

@@ -83,9 +83,11 @@ class DecodingTest {
         table.add(known, "{'a':2}");
         table.add(secret, "{'a':3,'salary':4}");
         table.add(0, secret.frame(hex("")));
-        assertThat(table.values()).startsWith("1", "2").elements(2, 3).allSatisfy(row -> assertThat(row)
-                .contains("another topic's subject")
-                .doesNotContain("salary"));
+        assertThat(table.values())
+                .startsWith("1", "2")
+                .elements(2, 3)
+                .allSatisfy(row ->
+                        assertThat(row).contains("another topic's subject").doesNotContain("salary"));
         assertThat(table.values().get(2)).startsWith("3");
         assertThat(table.columns()).isEqualTo("a: int");
         assertThat(table.recordTypes()).containsExactly("R", null, null, null);

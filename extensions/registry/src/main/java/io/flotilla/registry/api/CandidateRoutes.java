@@ -35,8 +35,11 @@ record CandidateRoutes(Backend backend, Formats formats) {
 
     private CompletableFuture<?> register(Call call, RegistryState state, long deadline) {
         Subject subject = Call.checked(call.subject(state));
-        if (!call.rights().mayWrite(state, subject, () -> candidate(call, state, subject, call.body())
-                .typeNames())) {
+        if (!call.rights()
+                .mayWrite(
+                        state,
+                        subject,
+                        () -> candidate(call, state, subject, call.body()).typeNames())) {
             return completedFuture(registered(call, readableMatch(Operation.WRITE, call, state, subject, false)));
         }
         // An ACL can deny this in spite of WRITE, and responses quote earlier versions.

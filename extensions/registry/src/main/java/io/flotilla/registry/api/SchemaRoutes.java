@@ -29,11 +29,13 @@ record SchemaRoutes(Formats formats) {
                 "/schemas/ids/{id}/versions",
                 (call, state) -> call.page(uses(call, state).map(Formats::place)));
         routes.get("/schemas/guids/{guid}", this::byGuid);
-        routes.get("/schemas/guids/{guid}/ids", (call, state) -> readable(call, state, withGuid(call, state))
-                .map(version -> Json.object()
-                        .put("context", version.subject().context())
-                        .put("id", version.id()))
-                .distinct());
+        routes.get(
+                "/schemas/guids/{guid}/ids",
+                (call, state) -> readable(call, state, withGuid(call, state))
+                        .map(version -> Json.object()
+                                .put("context", version.subject().context())
+                                .put("id", version.id()))
+                        .distinct());
     }
 
     private static Object list(Call call, RegistryState state) {

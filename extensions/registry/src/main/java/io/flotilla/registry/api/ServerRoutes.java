@@ -19,9 +19,10 @@ final class ServerRoutes {
         routes.query("GET /", Routes.Needs.NOTHING, (call, state) -> Json.object());
         routes.query("POST /", Routes.Needs.NOTHING, (call, state) -> Json.object());
         routes.query("GET /schemas/types", Routes.Needs.NOTHING, (call, state) -> List.of("JSON", "PROTOBUF", "AVRO"));
-        routes.query("GET /v1/metadata/version", Routes.Needs.NOTHING, (call, state) -> Json.object()
-                .put("version", version)
-                .put("commitId", "unknown"));
+        routes.query(
+                "GET /v1/metadata/version",
+                Routes.Needs.NOTHING,
+                (call, state) -> Json.object().put("version", version).put("commitId", "unknown"));
         routes.query(
                 "GET /v1/metadata/id",
                 Routes.Needs.NOTHING,

@@ -94,8 +94,11 @@ record SettingRoutes(Backend backend) {
         if (id < 0) {
             throw Code.UNPROCESSABLE.because("The field maxId must be a whole number from 0 to 2^31-1");
         }
-        return backend.change(call, context, "reserve ids up to " + id, edit -> Json.object()
-                .put("maxId", Registration.reserveIds(edit, context.context(), id)));
+        return backend.change(
+                call,
+                context,
+                "reserve ids up to " + id,
+                edit -> Json.object().put("maxId", Registration.reserveIds(edit, context.context(), id)));
     }
 
     private static Subject changeable(Call call, RegistryState state) {

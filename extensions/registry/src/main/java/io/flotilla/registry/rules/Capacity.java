@@ -54,8 +54,12 @@ public record Capacity(int maxEntries, LongSupplier maxTextSize) {
     }
 
     private Use versions(RegistryState state) {
-        return new Use(MAX_SCHEMAS, "versions", state.versionCount(), maxEntries, subject -> state.versions(subject)
-                .size());
+        return new Use(
+                MAX_SCHEMAS,
+                "versions",
+                state.versionCount(),
+                maxEntries,
+                subject -> state.versions(subject).size());
     }
 
     private Use settings(RegistryState state) {

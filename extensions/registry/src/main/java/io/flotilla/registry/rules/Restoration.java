@@ -94,8 +94,8 @@ public final class Restoration {
             }
         }
         missing(state)
-                .forEach(version -> all.add(
-                        new Addition((long) RECORD_BYTES + version.content().size(), edit -> {
+                .forEach(version -> all.add(new Addition(
+                        (long) RECORD_BYTES + version.content().size(), edit -> {
                             capacity.require(
                                     state,
                                     new Key(version.key()),

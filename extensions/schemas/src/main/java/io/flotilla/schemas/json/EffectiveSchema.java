@@ -73,16 +73,15 @@ final class EffectiveSchema {
 
     /** Whether the schema's type admits any value that the keyword concerns. */
     static boolean applies(String keyword, JsonNode schema) {
-        List<String> concerned =
-                switch (keyword) {
-                    case "required", "properties", "additionalProperties", "minProperties", "maxProperties" ->
-                        List.of("object");
-                    case "items", "additionalItems", "minItems", "maxItems", "uniqueItems" -> List.of("array");
-                    case "minLength", "maxLength" -> List.of("string");
-                    case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf" ->
-                        List.of("number", "integer");
-                    default -> List.of();
-                };
+        List<String> concerned = switch (keyword) {
+            case "required", "properties", "additionalProperties", "minProperties", "maxProperties" ->
+                List.of("object");
+            case "items", "additionalItems", "minItems", "maxItems", "uniqueItems" -> List.of("array");
+            case "minLength", "maxLength" -> List.of("string");
+            case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf" ->
+                List.of("number", "integer");
+            default -> List.of();
+        };
         JsonNode type = schema.path("type");
         return concerned.isEmpty()
                 || (type.isArray() ? type.valueStream() : Stream.of(type))

@@ -73,8 +73,9 @@ final class JsonTemplate {
         }
         for (JsonNode proposal : proposals(place, taken.size())) {
             if (!taken.contains(proposal)
-                    && nodes.stream().allMatch(node -> Validation.mistakes(graph, node, proposal, steps)
-                            .isEmpty())) {
+                    && nodes.stream()
+                            .allMatch(node -> Validation.mistakes(graph, node, proposal, steps)
+                                    .isEmpty())) {
                 return proposal;
             }
             failed.add(proposal);

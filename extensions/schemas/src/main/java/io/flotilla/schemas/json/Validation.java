@@ -173,39 +173,36 @@ final class Validation {
                 return new MeteredValidator(name, location, 1, (context, value, root, at) -> {});
             }
             // The library's enum and uniqueItems hash whole trees, and its multipleOf rounds large integers.
-            Check check =
-                    switch (name) {
-                        case "$ref", "$dynamicRef", "$recursiveRef" ->
-                            (context, value, root, at) -> compiled(current().target(parent, name, context))
-                                    .validate(context, value, root, at);
-                        case "enum", "const" -> {
-                            Set<String> allowed = new HashSet<>();
-                            Budget once = new Budget(Long.MAX_VALUE);
-                            (name.equals("enum") ? argument : List.of(argument))
-                                    .forEach(value -> allowed.add(Values.key(value, once)));
-                            yield rule(
-                                    "must be " + (name.equals("enum") ? "one of " : "")
-                                            + JsonText.excerpt(argument.toString()),
-                                    (value, budget) -> allowed.contains(Values.key(value, budget)));
-                        }
-                        case "uniqueItems" ->
-                            rule(
-                                    "must not have equal items",
-                                    (value, budget) -> !argument.asBoolean()
-                                            || !value.isArray()
-                                            || value.valueStream()
-                                                            .map(item -> Values.key(item, budget))
-                                                            .distinct()
-                                                            .count()
-                                                    == value.size());
-                        case "multipleOf" ->
-                            rule(
-                                    "must be a multiple of " + argument.asText(),
-                                    (value, budget) -> !value.isNumber()
-                                            || Values.isMultiple(
-                                                    value.decimalValue(), argument.decimalValue(), budget));
-                        default -> keyword.newValidator(location, argument, parent, schemas)::validate;
-                    };
+            Check check = switch (name) {
+                case "$ref", "$dynamicRef", "$recursiveRef" ->
+                    (context, value, root, at) ->
+                            compiled(current().target(parent, name, context)).validate(context, value, root, at);
+                case "enum", "const" -> {
+                    Set<String> allowed = new HashSet<>();
+                    Budget once = new Budget(Long.MAX_VALUE);
+                    (name.equals("enum") ? argument : List.of(argument))
+                            .forEach(value -> allowed.add(Values.key(value, once)));
+                    yield rule(
+                            "must be " + (name.equals("enum") ? "one of " : "") + JsonText.excerpt(argument.toString()),
+                            (value, budget) -> allowed.contains(Values.key(value, budget)));
+                }
+                case "uniqueItems" ->
+                    rule(
+                            "must not have equal items",
+                            (value, budget) -> !argument.asBoolean()
+                                    || !value.isArray()
+                                    || value.valueStream()
+                                                    .map(item -> Values.key(item, budget))
+                                                    .distinct()
+                                                    .count()
+                                            == value.size());
+                case "multipleOf" ->
+                    rule(
+                            "must be a multiple of " + argument.asText(),
+                            (value, budget) -> !value.isNumber()
+                                    || Values.isMultiple(value.decimalValue(), argument.decimalValue(), budget));
+                default -> keyword.newValidator(location, argument, parent, schemas)::validate;
+            };
             return new MeteredValidator(name, location, name.equals("enum") ? 1 : 1 + argument.size(), check);
         }
 

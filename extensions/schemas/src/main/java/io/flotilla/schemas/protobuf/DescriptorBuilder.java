@@ -93,8 +93,9 @@ final class DescriptorBuilder {
             out.setSyntax("proto3");
         }
         file.getImports().forEach(path -> out.addDependency(utf8(path)));
-        file.getPublicImports().forEach(path -> out.addPublicDependency(out.getDependencyCount())
-                .addDependency(utf8(path)));
+        file.getPublicImports()
+                .forEach(path ->
+                        out.addPublicDependency(out.getDependencyCount()).addDependency(utf8(path)));
         file.getWeakImports()
                 .forEach(path -> out.addWeakDependency(out.getDependencyCount()).addDependency(utf8(path)));
         for (TypeElement type : file.getTypes()) {
@@ -215,8 +216,9 @@ final class DescriptorBuilder {
         }
         FieldDescriptorProto.Builder map = field(field, name, scope).setLabel(Label.LABEL_REPEATED);
         if (map.getOptions().hasFeatures()) {
-            entry.getFieldBuilderList().forEach(part -> part.getOptionsBuilder()
-                    .setFeatures(map.getOptions().getFeatures()));
+            entry.getFieldBuilderList()
+                    .forEach(part -> part.getOptionsBuilder()
+                            .setFeatures(map.getOptions().getFeatures()));
         }
         parent.addNestedType(entry);
         return map;

@@ -81,11 +81,10 @@ final class DescriptorRules {
                 fields.size() == 2 && isEntryField(fields.get(0), "key", 1) && isEntryField(fields.get(1), "value", 2),
                 entry,
                 "a map entry has just the fields key = 1 and value = 2");
-        boolean validKey =
-                switch (fields.get(0).getJavaType()) {
-                    case INT, LONG, BOOLEAN, STRING -> true;
-                    default -> false;
-                };
+        boolean validKey = switch (fields.get(0).getJavaType()) {
+            case INT, LONG, BOOLEAN, STRING -> true;
+            default -> false;
+        };
         require(validKey, entry, "a map's key must be an integer, a bool or a string");
     }
 

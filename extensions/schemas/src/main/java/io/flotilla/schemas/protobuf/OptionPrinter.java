@@ -53,8 +53,9 @@ final class OptionPrinter {
     }
 
     private void addCustom(Descriptor type, Message options, String scope, List<Option> all) {
-        extensions(type, options, scope).forEach((field, value) -> values(field, value)
-                .forEach(text -> all.add(new Option("(" + name(field, scope) + ")", text))));
+        extensions(type, options, scope)
+                .forEach((field, value) -> values(field, value)
+                        .forEach(text -> all.add(new Option("(" + name(field, scope) + ")", text))));
     }
 
     /** Each feature is an option of its own, as people write them. */
@@ -70,8 +71,9 @@ final class OptionPrinter {
     }
 
     private static void addFields(String prefix, Message message, List<Option> all) {
-        message.getAllFields().forEach((field, value) -> values(field, value)
-                .forEach(text -> all.add(new Option(prefix + field.getName(), text))));
+        message.getAllFields()
+                .forEach((field, value) ->
+                        values(field, value).forEach(text -> all.add(new Option(prefix + field.getName(), text))));
     }
 
     private Map<FieldDescriptor, Object> extensions(Descriptor type, Message options, String scope) {

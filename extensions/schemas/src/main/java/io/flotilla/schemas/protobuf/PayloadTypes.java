@@ -42,9 +42,11 @@ final class PayloadTypes {
     }
 
     List<FieldDescriptor> requiredFields(Descriptor type) {
-        return required.computeIfAbsent(type, key -> key.getFields().stream()
-                .filter(FieldDescriptor::isRequired)
-                .toList());
+        return required.computeIfAbsent(
+                type,
+                key -> key.getFields().stream()
+                        .filter(FieldDescriptor::isRequired)
+                        .toList());
     }
 
     @Nullable

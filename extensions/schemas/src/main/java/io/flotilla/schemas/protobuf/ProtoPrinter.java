@@ -264,8 +264,8 @@ final class ProtoPrinter {
                     .add(field);
         }
         gap = true;
-        byMessage.forEach(
-                (name, fields) -> block("extend " + name, () -> fields.forEach(field -> field(field, scope))));
+        byMessage.forEach((name, fields) ->
+                block("extend " + name, () -> fields.forEach(field -> field(field, scope))));
     }
 
     private void service(ServiceDescriptor service) {

@@ -12,9 +12,10 @@ final class Reservations {
     private Reservations() {}
 
     static void add(List<ReservedElement> statements, DescriptorProto.Builder out) {
-        forEach(statements, out::addReservedName, value -> out.addReservedRangeBuilder()
-                .setStart(first(value))
-                .setEnd(last(value) + 1));
+        forEach(
+                statements,
+                out::addReservedName,
+                value -> out.addReservedRangeBuilder().setStart(first(value)).setEnd(last(value) + 1));
     }
 
     static void add(List<ReservedElement> statements, EnumDescriptorProto.Builder out) {

@@ -37,13 +37,12 @@ class ProtobufPropertiesTest {
         String print(boolean proto3) {
             // A required message could contain itself, and then has no value.
             boolean canRequire = !proto3 && Character.isLowerCase(type.charAt(0));
-            String head =
-                    switch (place) {
-                        case "map" -> "map<string, " + type + ">";
-                        case "" -> (proto3 ? "" : "optional ") + type;
-                        case "required" -> (canRequire ? "required " : "optional ") + type;
-                        default -> place.startsWith("oneof") ? type : place + " " + type;
-                    };
+            String head = switch (place) {
+                case "map" -> "map<string, " + type + ">";
+                case "" -> (proto3 ? "" : "optional ") + type;
+                case "required" -> (canRequire ? "required " : "optional ") + type;
+                default -> place.startsWith("oneof") ? type : place + " " + type;
+            };
             return head + " f_" + number + " = " + number + ";";
         }
     }
@@ -206,18 +205,17 @@ class ProtobufPropertiesTest {
         for (FieldDescriptor field : type.getFields()) {
             boolean tooDeep = depth > 2 && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
             if (field.isRequired() || type.getOptions().getMapEntry() || (!tooDeep && random.nextInt(4) > 0)) {
-                Object value =
-                        switch (field.getJavaType()) {
-                            case INT -> 1;
-                            case LONG -> 1L;
-                            case FLOAT -> 1.5f;
-                            case DOUBLE -> 2.5;
-                            case BOOLEAN -> true;
-                            case STRING -> "é" + random.nextInt(10);
-                            case BYTE_STRING -> ByteString.copyFromUtf8("b");
-                            case ENUM -> field.getEnumType().findValueByNumber(1);
-                            case MESSAGE -> value(field.getMessageType(), random, depth + 1);
-                        };
+                Object value = switch (field.getJavaType()) {
+                    case INT -> 1;
+                    case LONG -> 1L;
+                    case FLOAT -> 1.5f;
+                    case DOUBLE -> 2.5;
+                    case BOOLEAN -> true;
+                    case STRING -> "é" + random.nextInt(10);
+                    case BYTE_STRING -> ByteString.copyFromUtf8("b");
+                    case ENUM -> field.getEnumType().findValueByNumber(1);
+                    case MESSAGE -> value(field.getMessageType(), random, depth + 1);
+                };
                 message.setField(field, field.isRepeated() ? List.of(value) : value);
             }
         }

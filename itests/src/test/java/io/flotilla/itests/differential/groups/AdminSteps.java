@@ -85,7 +85,8 @@ final class AdminSteps {
     static void delete(Client client, List<Group> groups) {
         var response = client.send(
                 new DeleteGroupsRequestData().setGroupsNames(Groups.ids(groups)), DeleteGroupsResponseData.class);
-        response.results().stream().filter(result -> result.errorCode() == 0).forEach(result -> Groups.of(client)
-                .deleted(result.groupId()));
+        response.results().stream()
+                .filter(result -> result.errorCode() == 0)
+                .forEach(result -> Groups.of(client).deleted(result.groupId()));
     }
 }

@@ -49,8 +49,9 @@ final class Masks {
 
     /** Replaces each list of partition numbers by its length. */
     static void counted(JsonNode response) {
-        response.findParents("partitions").forEach(parent -> ((ObjectNode) parent)
-                .put("partitions", parent.get("partitions").size()));
+        response.findParents("partitions")
+                .forEach(parent -> ((ObjectNode) parent)
+                        .put("partitions", parent.get("partitions").size()));
     }
 
     /** Moves what the members of each described group hold in these fields to the group, which leaves out who holds what. */

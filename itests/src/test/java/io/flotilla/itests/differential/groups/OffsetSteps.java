@@ -148,8 +148,9 @@ final class OffsetSteps {
             request.topics()
                     .add(new OffsetDeleteRequestTopic()
                             .setName(topic)
-                            .setPartitions(client.dice().some(() -> new OffsetDeleteRequestPartition()
-                                    .setPartitionIndex(topics.partition()))));
+                            .setPartitions(client.dice()
+                                    .some(() ->
+                                            new OffsetDeleteRequestPartition().setPartitionIndex(topics.partition()))));
         }
         client.start(request, 0).masking(Masks::byPartition).await(ApiMessage.class);
     }

@@ -202,9 +202,10 @@ final class QueueScript {
             var own = answer.responses().find(topicId);
             for (var partition : own == null ? List.<ShareFetchResponseData.PartitionData>of() : own.partitions()) {
                 settle(session, partition.acknowledgeErrorCode(), ranges);
-                partition.acquiredRecords().forEach(range -> LongStream.rangeClosed(
-                                range.firstOffset(), range.lastOffset())
-                        .forEach(session.held::add));
+                partition
+                        .acquiredRecords()
+                        .forEach(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
+                                .forEach(session.held::add));
             }
         }
     }
@@ -254,8 +255,12 @@ final class QueueScript {
             last++;
         }
         int count = dice.chance(60) ? 1 : (int) (last - first + 1);
-        Range range = new Range(first, last, dice.times(count, () -> dice.oneOf(0, 1, 1, 1, 2, 2, 3, mayRenew ? 4 : 1)
-                .byteValue()));
+        Range range = new Range(
+                first,
+                last,
+                dice.times(
+                        count,
+                        () -> dice.oneOf(0, 1, 1, 1, 2, 2, 3, mayRenew ? 4 : 1).byteValue()));
         return dice.mostly(
                 List.of(range),
                 List.of(new Range(first, last, List.of())),
@@ -293,11 +298,13 @@ final class QueueScript {
                                     offset, range.get("deliveryCount").asInt()));
                 }
                 ((ObjectNode) partition).put("acquiredRecords", deliveries.toString());
-                removeIf(partition.path("records"), batch -> deliveries
-                        .subMap(
-                                batch.get("baseOffset").asLong(),
-                                batch.get("lastOffset").asLong() + 1)
-                        .isEmpty());
+                removeIf(
+                        partition.path("records"),
+                        batch -> deliveries
+                                .subMap(
+                                        batch.get("baseOffset").asLong(),
+                                        batch.get("lastOffset").asLong() + 1)
+                                .isEmpty());
             }
             removeIf(
                     topic.path("partitions"),

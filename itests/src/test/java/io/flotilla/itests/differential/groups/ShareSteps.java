@@ -122,8 +122,10 @@ final class ShareSteps {
                 changed |= answer.memberEpoch() != member.epoch;
                 member.epoch = answer.memberEpoch();
                 if (answer.assignment() != null) {
-                    answer.assignment().topicPartitions().forEach(topic -> topic.partitions()
-                            .forEach(number -> assigned.add(topic.topicId() + " " + number)));
+                    answer.assignment()
+                            .topicPartitions()
+                            .forEach(topic ->
+                                    topic.partitions().forEach(number -> assigned.add(topic.topicId() + " " + number)));
                 }
             }
             return !changed && assigned.size() == expected;

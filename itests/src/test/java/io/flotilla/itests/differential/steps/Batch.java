@@ -91,40 +91,33 @@ final class Batch {
 
         int size = batch.remaining();
         short attributes = batch.getShort(ATTRIBUTES);
-        ByteBuffer spoiled =
-                switch (fault) {
-                    case "no bytes" -> batch.limit(0);
-                    case "a cut batch" -> batch.limit(client.dice().oneOf(5, 30, size - 1));
-                    case "bytes after the batch" ->
-                        ByteBuffer.allocate(size + 5).put(batch).rewind();
-                    case "two batches" ->
-                        ByteBuffer.allocate(2 * size)
-                                .put(batch.duplicate())
-                                .put(batch)
-                                .rewind();
-                    case "a wrong CRC" -> batch.putInt(CRC, batch.getInt(CRC) + 1);
-                    case "format 1" ->
-                        MemoryRecords.withRecords(
-                                        (byte) 1, Compression.NONE, new SimpleRecord(1000, new byte[1], new byte[40]))
-                                .buffer();
-                    case "format 3" -> batch.put(CRC - 1, (byte) 3);
-                    case "a base offset" -> batch.putLong(0, 7);
-                    case "a control batch" -> sealed(batch.putShort(ATTRIBUTES, (short) (attributes | 0x20)));
-                    case "a wrong count" ->
-                        sealed(batch.putInt(COUNT, batch.getInt(COUNT) + 1)
-                                .putInt(LAST_OFFSET_DELTA, batch.getInt(LAST_OFFSET_DELTA) + 1));
-                    case "a count of 0" -> sealed(batch.putInt(COUNT, 0));
-                    case "a wrong last offset" ->
-                        sealed(batch.putInt(LAST_OFFSET_DELTA, client.dice().oneOf(-1, 9)));
-                    case "a wrong max timestamp" -> sealed(batch.putLong(MAX_TIMESTAMP, 500));
-                    case "append time" -> sealed(batch.putShort(ATTRIBUTES, (short) (attributes | 0x08)));
-                    case "an unknown codec" -> sealed(batch.putShort(ATTRIBUTES, (short) (attributes | 0x07)));
-                    case "a wrong codec" ->
-                        sealed(batch.putShort(ATTRIBUTES, (short) ((attributes & 0x07) == 1 ? 3 : 1)));
-                    case "a short length" ->
-                        batch.putInt(Long.BYTES, client.dice().oneOf(-1, 5));
-                    default -> throw new AssertionError(fault);
-                };
+        ByteBuffer spoiled = switch (fault) {
+            case "no bytes" -> batch.limit(0);
+            case "a cut batch" -> batch.limit(client.dice().oneOf(5, 30, size - 1));
+            case "bytes after the batch" ->
+                ByteBuffer.allocate(size + 5).put(batch).rewind();
+            case "two batches" ->
+                ByteBuffer.allocate(2 * size).put(batch.duplicate()).put(batch).rewind();
+            case "a wrong CRC" -> batch.putInt(CRC, batch.getInt(CRC) + 1);
+            case "format 1" ->
+                MemoryRecords.withRecords((byte) 1, Compression.NONE, new SimpleRecord(1000, new byte[1], new byte[40]))
+                        .buffer();
+            case "format 3" -> batch.put(CRC - 1, (byte) 3);
+            case "a base offset" -> batch.putLong(0, 7);
+            case "a control batch" -> sealed(batch.putShort(ATTRIBUTES, (short) (attributes | 0x20)));
+            case "a wrong count" ->
+                sealed(batch.putInt(COUNT, batch.getInt(COUNT) + 1)
+                        .putInt(LAST_OFFSET_DELTA, batch.getInt(LAST_OFFSET_DELTA) + 1));
+            case "a count of 0" -> sealed(batch.putInt(COUNT, 0));
+            case "a wrong last offset" ->
+                sealed(batch.putInt(LAST_OFFSET_DELTA, client.dice().oneOf(-1, 9)));
+            case "a wrong max timestamp" -> sealed(batch.putLong(MAX_TIMESTAMP, 500));
+            case "append time" -> sealed(batch.putShort(ATTRIBUTES, (short) (attributes | 0x08)));
+            case "an unknown codec" -> sealed(batch.putShort(ATTRIBUTES, (short) (attributes | 0x07)));
+            case "a wrong codec" -> sealed(batch.putShort(ATTRIBUTES, (short) ((attributes & 0x07) == 1 ? 3 : 1)));
+            case "a short length" -> batch.putInt(Long.BYTES, client.dice().oneOf(-1, 5));
+            default -> throw new AssertionError(fault);
+        };
         return MemoryRecords.readableRecords(spoiled);
     }
 

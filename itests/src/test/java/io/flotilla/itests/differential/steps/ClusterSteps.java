@@ -48,9 +48,12 @@ public final class ClusterSteps implements Family {
                 reading("describe the cluster", 2, ClusterSteps::describeCluster),
                 reading("describe the quorum", 2, ClusterSteps::describeQuorum),
                 reading("update features", 3, ClusterSteps::updateFeatures),
-                reading("unregister a broker", 1, client -> client.anyUser()
-                        .send(new UnregisterBrokerRequestData()
-                                .setBrokerId(client.dice().oneOf(2, -1)))),
+                reading(
+                        "unregister a broker",
+                        1,
+                        client -> client.anyUser()
+                                .send(new UnregisterBrokerRequestData()
+                                        .setBrokerId(client.dice().oneOf(2, -1)))),
                 reading("add a voter", 2, ClusterSteps::addVoter),
                 reading("remove a voter", 1, ClusterSteps::removeVoter),
                 reading("elect leaders", 3, ClusterSteps::electLeaders),
@@ -63,8 +66,9 @@ public final class ClusterSteps implements Family {
 
     /** Replaces the values of these fields, at any depth. */
     private static Consumer<JsonNode> without(String... fields) {
-        return json -> Stream.of(fields).forEach(field -> json.findParents(field)
-                .forEach(parent -> ((ObjectNode) parent).put(field, "<left out>")));
+        return json -> Stream.of(fields)
+                .forEach(field ->
+                        json.findParents(field).forEach(parent -> ((ObjectNode) parent).put(field, "<left out>")));
     }
 
     private static String clusterId(Client client) {
@@ -180,9 +184,10 @@ public final class ClusterSteps implements Family {
                                 ? dice.mostly(dice.between(0, 1), 2).byteValue()
                                 : 0);
         client.condition(request.electionType() > 1, "an unknown election type");
-        request.topicPartitions().addAll(dice.some(() -> new ElectLeadersRequestData.TopicPartitions()
-                .setTopic(topics.usual())
-                .setPartitions(dice.some(topics::partition))));
+        request.topicPartitions()
+                .addAll(dice.some(() -> new ElectLeadersRequestData.TopicPartitions()
+                        .setTopic(topics.usual())
+                        .setPartitions(dice.some(topics::partition))));
         client.anyUser().send(dice.chance(10) ? request.setTopicPartitions(null) : request);
     }
 
@@ -221,9 +226,10 @@ public final class ClusterSteps implements Family {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
         var request = new DescribeLogDirsRequestData();
-        request.topics().addAll(dice.some(() -> new DescribeLogDirsRequestData.DescribableLogDirTopic()
-                .setTopic(topics.usual())
-                .setPartitions(dice.some(topics::partition))));
+        request.topics()
+                .addAll(dice.some(() -> new DescribeLogDirsRequestData.DescribableLogDirTopic()
+                        .setTopic(topics.usual())
+                        .setPartitions(dice.some(topics::partition))));
         client.anyUser()
                 .start(dice.chance(10) ? request.setTopics(null) : request, client.version(ApiKeys.DESCRIBE_LOG_DIRS))
                 .masking(without("logDir", "totalBytes", "usableBytes", "partitionSize"));
@@ -240,9 +246,11 @@ public final class ClusterSteps implements Family {
         request.dirs().addAll(dice.some(() -> {
             var directory = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir()
                     .setPath(dice.oneOf(own, own, own + "-unknown", "relative", ""));
-            directory.topics().addAll(dice.some(() -> new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
-                    .setName(topics.usual())
-                    .setPartitions(dice.some(topics::partition))));
+            directory
+                    .topics()
+                    .addAll(dice.some(() -> new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
+                            .setName(topics.usual())
+                            .setPartitions(dice.some(topics::partition))));
             return directory;
         }));
         client.anyUser().send(request);

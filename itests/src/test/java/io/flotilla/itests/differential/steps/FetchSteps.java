@@ -218,12 +218,13 @@ public final class FetchSteps implements Family {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
         var request = new OffsetForLeaderEpochRequestData().setReplicaId(dice.oneOf(-1, -2));
-        request.topics().addAll(dice.some(() -> new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
-                .setTopic(topics.usual())
-                .setPartitions(dice.some(() -> new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()
-                        .setPartition(topics.partition())
-                        .setCurrentLeaderEpoch(currentEpoch(client))
-                        .setLeaderEpoch(dice.mostly(client.leaderEpoch(), client.leaderEpoch() + 1, -1))))));
+        request.topics()
+                .addAll(dice.some(() -> new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
+                        .setTopic(topics.usual())
+                        .setPartitions(dice.some(() -> new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()
+                                .setPartition(topics.partition())
+                                .setCurrentLeaderEpoch(currentEpoch(client))
+                                .setLeaderEpoch(dice.mostly(client.leaderEpoch(), client.leaderEpoch() + 1, -1))))));
         client.anyUser().send(request);
     }
 

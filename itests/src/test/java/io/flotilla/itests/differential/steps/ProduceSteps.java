@@ -148,9 +148,10 @@ public final class ProduceSteps implements Family {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
         var request = new DescribeProducersRequestData();
-        request.topics().addAll(dice.some(() -> new DescribeProducersRequestData.TopicRequest()
-                .setName(topics.usual())
-                .setPartitionIndexes(dice.some(topics::partition))));
+        request.topics()
+                .addAll(dice.some(() -> new DescribeProducersRequestData.TopicRequest()
+                        .setName(topics.usual())
+                        .setPartitionIndexes(dice.some(topics::partition))));
         client.anyUser().send(request);
     }
 }

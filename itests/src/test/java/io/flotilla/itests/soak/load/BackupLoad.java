@@ -57,9 +57,10 @@ public final class BackupLoad implements Load {
     @Override
     public String finish() throws InterruptedException {
         watcher.stop();
-        Await.until(PATIENCE, () -> "the backup catches up: " + admin.cli().run("backup status"), () -> status().path(
-                        "caughtUp")
-                .asBoolean());
+        Await.until(
+                PATIENCE,
+                () -> "the backup catches up: " + admin.cli().run("backup status"),
+                () -> status().path("caughtUp").asBoolean());
         return admin.cli().out("backup verify").strip();
     }
 }

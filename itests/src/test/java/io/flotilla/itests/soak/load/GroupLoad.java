@@ -20,8 +20,12 @@ public final class GroupLoad implements Load {
                     .consumer(Map.of("group.id", "app-" + protocol, "group.protocol", protocol, "client.rack", rack));
             consumer.subscribe(List.of(Orders.TOPIC));
             consumers.add(consumer);
-            members.add(new Repeater(journal, protocol + " group", Login.POLL, () -> consumer.poll(Login.POLL)
-                    .forEach(record -> positions.read(record.partition(), record.offset(), record.value()))));
+            members.add(new Repeater(
+                    journal,
+                    protocol + " group",
+                    Login.POLL,
+                    () -> consumer.poll(Login.POLL)
+                            .forEach(record -> positions.read(record.partition(), record.offset(), record.value()))));
         }
     }
 

@@ -28,8 +28,12 @@ public final class MirrorLoad implements Load {
         consumer.assign(IntStream.range(0, Orders.PARTITIONS)
                 .mapToObj(index -> new TopicPartition(Orders.TOPIC, index))
                 .toList());
-        reader = new Repeater(journal, "mirror", Login.POLL, () -> consumer.poll(Login.POLL)
-                .forEach(record -> positions.read(record.partition(), record.offset(), record.value())));
+        reader = new Repeater(
+                journal,
+                "mirror",
+                Login.POLL,
+                () -> consumer.poll(Login.POLL)
+                        .forEach(record -> positions.read(record.partition(), record.offset(), record.value())));
     }
 
     @Override
@@ -45,10 +49,11 @@ public final class MirrorLoad implements Load {
         Await.untilAsserted(() -> {
             JsonNode link =
                     standby.cli().json("mirror status " + LINK).get("links").get(0);
-            assertThat(link.get("topics")).isNotEmpty().allSatisfy(topic -> assertThat(
-                            topic.get("state").asText())
-                    .as("%s", topic)
-                    .isEqualTo("caught_up"));
+            assertThat(link.get("topics"))
+                    .isNotEmpty()
+                    .allSatisfy(topic -> assertThat(topic.get("state").asText())
+                            .as("%s", topic)
+                            .isEqualTo("caught_up"));
         });
         return standby.cli().out("mirror verify " + LINK).strip();
     }

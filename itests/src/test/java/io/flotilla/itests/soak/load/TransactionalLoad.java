@@ -50,8 +50,11 @@ public final class TransactionalLoad implements Load {
                 .toList());
         producer = open();
         writer = new Repeater(journal, "transactions", Duration.ofMillis(700), this::write);
-        reader = new Repeater(journal, "transactions' reader", Login.POLL, () -> consumer.poll(Login.POLL)
-                .forEach(this::take));
+        reader = new Repeater(
+                journal,
+                "transactions' reader",
+                Login.POLL,
+                () -> consumer.poll(Login.POLL).forEach(this::take));
     }
 
     private KafkaProducer<String, String> open() {

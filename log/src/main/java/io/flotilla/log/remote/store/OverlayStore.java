@@ -61,8 +61,9 @@ public final class OverlayStore implements ObjectStore {
         TreeMap<String, Listed> merged = new TreeMap<>();
         pages.forEach(page -> page.objects().forEach(object -> merged.put(object.key(), object)));
         // Beyond the end of either page, keys may be missing.
-        pages.stream().filter(Page::hasMore).forEach(page -> merged.tailMap(page.lastKey(), false)
-                .clear());
+        pages.stream()
+                .filter(Page::hasMore)
+                .forEach(page -> merged.tailMap(page.lastKey(), false).clear());
         return new Page(
                 merged.values().stream().limit(MAX_KEYS).toList(),
                 merged.size() > MAX_KEYS || pages.stream().anyMatch(Page::hasMore));

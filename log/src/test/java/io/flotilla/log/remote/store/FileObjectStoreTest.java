@@ -62,8 +62,10 @@ class FileObjectStoreTest {
                 () -> store.get("a/b", 0, 1),
                 () -> store.list("", ""),
                 () -> store.delete(List.of("a/b")))) {
-            assertThatThrownBy(call).isInstanceOfSatisfying(ObjectStoreException.class, e -> assertThat(e.isRetriable())
-                    .isTrue());
+            assertThatThrownBy(call)
+                    .isInstanceOfSatisfying(
+                            ObjectStoreException.class,
+                            e -> assertThat(e.isRetriable()).isTrue());
         }
         assertThatThrownBy(this::open).hasMessage("Directory /store does not exist; create or mount it");
     }
@@ -90,8 +92,9 @@ class FileObjectStoreTest {
         });
 
         assertThatThrownBy(() -> store.delete(List.of("topic/held", "topic/other")))
-                .isInstanceOfSatisfying(ObjectStoreException.class, e -> assertThat(e.kind())
-                        .isEqualTo(ObjectStoreException.Kind.REFUSED));
+                .isInstanceOfSatisfying(
+                        ObjectStoreException.class,
+                        e -> assertThat(e.kind()).isEqualTo(ObjectStoreException.Kind.REFUSED));
         assertThat(store.list("", "").objects())
                 .extracting(ObjectStore.Listed::key)
                 .containsExactly("topic/held");

@@ -84,7 +84,8 @@ public final class StreamsWorkload implements Workload {
                 members.stream().filter(member -> member.standsBy(task)).toList();
         return active.size() == 1
                 && standby.size() == standbys
-                && standby.stream().noneMatch(member -> member.processId()
-                        .equals(active.get(0).processId()));
+                && standby.stream()
+                        .noneMatch(member ->
+                                member.processId().equals(active.get(0).processId()));
     }
 }

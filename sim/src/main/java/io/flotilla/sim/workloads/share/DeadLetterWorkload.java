@@ -82,10 +82,11 @@ public final class DeadLetterWorkload implements Workload {
 
     /** Retries until the settings are committed. Other brokers may still lack them. */
     private void configureGroup() {
-        configured = cluster.running().stream().anyMatch(broker -> broker.broker()
-                .image()
-                .groupConfigs(ShareWorkload.GROUP)
-                .containsKey(TOPIC_NAME));
+        configured = cluster.running().stream()
+                .anyMatch(broker -> broker.broker()
+                        .image()
+                        .groupConfigs(ShareWorkload.GROUP)
+                        .containsKey(TOPIC_NAME));
         if (configured) {
             group.start();
             checks.forEach(DeadLetterCheck::start);

@@ -140,11 +140,12 @@ final class ShareSession {
             if (response != null && response.errorCode() == ErrorCode.UNKNOWN_SERVER_ERROR.code()) {
                 client.world().fail("broker " + broker + " failed on a ShareFetch: " + response.errorMessage(), null);
             } else if (response != null) {
-                response.responses().forEach(topic -> topic.partitions().forEach(answer -> {
-                    Partition partition = member.partition(topic.topicId(), answer.partitionIndex());
-                    acknowledged(partition, sent.get(partition), answer.acknowledgeErrorCode(), sentAt);
-                    fetched(partition, answer, sentAt);
-                }));
+                response.responses()
+                        .forEach(topic -> topic.partitions().forEach(answer -> {
+                            Partition partition = member.partition(topic.topicId(), answer.partitionIndex());
+                            acknowledged(partition, sent.get(partition), answer.acknowledgeErrorCode(), sentAt);
+                            fetched(partition, answer, sentAt);
+                        }));
             }
             next(response != null && response.errorCode() == ErrorCode.NONE.code(), false, sentAt);
         });
@@ -200,10 +201,11 @@ final class ShareSession {
         long sentAt = client.world().now();
         client.call(broker, request, ShareAcknowledgeResponse.class, TIMEOUT_MS, response -> {
             if (response != null) {
-                response.responses().forEach(topic -> topic.partitions().forEach(answer -> {
-                    Partition partition = member.partition(topic.topicId(), answer.partitionIndex());
-                    acknowledged(partition, sent.get(partition), answer.errorCode(), sentAt);
-                }));
+                response.responses()
+                        .forEach(topic -> topic.partitions().forEach(answer -> {
+                            Partition partition = member.partition(topic.topicId(), answer.partitionIndex());
+                            acknowledged(partition, sent.get(partition), answer.errorCode(), sentAt);
+                        }));
             }
             next(response != null && response.errorCode() == ErrorCode.NONE.code(), closing, sentAt);
         });
@@ -212,8 +214,9 @@ final class ShareSession {
     private SortedMap<Partition, SortedMap<Long, Byte>> takeUnsent() {
         SortedMap<Partition, SortedMap<Long, Byte>> taken = unsent;
         unsent = new TreeMap<>();
-        taken.forEach((partition, types) -> finalOffsets(types).forEach(offset -> ledgers.apply(partition)
-                .decided(offset, Objects.equals(types.get(offset), ACCEPT))));
+        taken.forEach((partition, types) -> finalOffsets(types)
+                .forEach(
+                        offset -> ledgers.apply(partition).decided(offset, Objects.equals(types.get(offset), ACCEPT))));
         return taken;
     }
 

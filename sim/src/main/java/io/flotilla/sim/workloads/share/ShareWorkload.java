@@ -111,9 +111,11 @@ public final class ShareWorkload implements Workload {
                 answer -> {
                     for (DescribeShareGroupOffsetsResponse.Topic described :
                             answer.response().groups().get(0).topics()) {
-                        described.partitions().forEach(partition -> ledger(
-                                        new Partition(described.topicName(), partition.partitionIndex()))
-                                .described(partition.startOffset()));
+                        described
+                                .partitions()
+                                .forEach(partition -> ledger(
+                                                new Partition(described.topicName(), partition.partitionIndex()))
+                                        .described(partition.startOffset()));
                     }
                     observer.after(DESCRIBE_MS, this::describe);
                 });

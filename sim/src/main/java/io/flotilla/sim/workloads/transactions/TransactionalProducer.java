@@ -202,9 +202,12 @@ public final class TransactionalProducer {
 
     private void addPartitions(List<Write> writes, Consumer<Status> done) {
         Map<String, List<Integer>> partitions = new TreeMap<>();
-        writes.stream().map(Write::partition).distinct().forEach(partition -> partitions
-                .computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
-                .add(partition.number()));
+        writes.stream()
+                .map(Write::partition)
+                .distinct()
+                .forEach(partition -> partitions
+                        .computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
+                        .add(partition.number()));
         AddPartitionsToTxnRequest request = AddPartitionsToTxnRequest.builder()
                 .v3AndBelowTransactionalId(id)
                 .v3AndBelowProducerId(producerId)

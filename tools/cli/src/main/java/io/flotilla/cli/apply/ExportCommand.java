@@ -59,8 +59,10 @@ public final class ExportCommand implements Runnable {
             if (prefixes.isEmpty() && live.mayOnCluster(Operation.DESCRIBE_CONFIGS)) {
                 rules.addAll(TopicRulesSection.live(client));
             }
-            unlessDenied(file, Kind.ACLS, () -> live.acls()
-                    .ifPresent(acls -> file.acls().addAll(acls)));
+            unlessDenied(
+                    file,
+                    Kind.ACLS,
+                    () -> live.acls().ifPresent(acls -> file.acls().addAll(acls)));
             unlessDenied(file, Kind.QUOTAS, () -> file.quotas().putAll(live.quotas()));
         }
         file.acls().removeIf(acl -> !file.scope().covers(acl));

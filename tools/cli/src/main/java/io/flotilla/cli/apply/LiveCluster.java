@@ -159,8 +159,9 @@ final class LiveCluster {
             QuotaTarget target = new QuotaTarget(entry.entity().stream()
                     .map(part -> new Entity(part.entityType(), part.entityName()))
                     .toList());
-            entry.values().forEach(limit -> quotas.computeIfAbsent(target, absent -> new TreeMap<>())
-                    .put(limit.key(), limit.value()));
+            entry.values()
+                    .forEach(limit -> quotas.computeIfAbsent(target, absent -> new TreeMap<>())
+                            .put(limit.key(), limit.value()));
         }
         return quotas;
     }

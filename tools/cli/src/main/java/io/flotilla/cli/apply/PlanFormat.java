@@ -14,12 +14,11 @@ final class PlanFormat {
     static void text(Plan plan, PrintWriter out) {
         for (int i = 0; i < plan.changes.size(); i++) {
             Change change = plan.changes.get(i);
-            String sign =
-                    switch (change.step().action) {
-                        case "create" -> "+";
-                        case "delete" -> "-";
-                        default -> "~";
-                    };
+            String sign = switch (change.step().action) {
+                case "create" -> "+";
+                case "delete" -> "-";
+                default -> "~";
+            };
             String status = plan.failure() == null ? "" : " (" + status(plan, i) + ")";
             out.println(Escapes.line(sign + " " + change.step().kind + " " + change.name() + status));
             change.details().forEach(detail -> out.println(Escapes.line("    " + describe(detail))));

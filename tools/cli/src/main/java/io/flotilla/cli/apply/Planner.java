@@ -71,8 +71,8 @@ final class Planner {
                     .formatted(kind, kind));
             return false;
         }
-        empty.ifPresent(
-                part -> plan.problems.add("--prune %s: the file has no %s%s, so all would be deleted; add those to keep"
+        empty.ifPresent(part ->
+                plan.problems.add("--prune %s: the file has no %s%s, so all would be deleted; add those to keep"
                         .formatted(kind, kind, part.prefixes().isEmpty() ? "" : " in the scope " + part.prefixes())));
         return empty.isEmpty();
     }

@@ -55,8 +55,11 @@ final class QuotaDifference {
                     before == null ? null : SettingValues.plain(before),
                     change.remove() ? null : SettingValues.plain(change.value())));
         }
-        planner.plan.changes.add(
-                new Change(step, target.toString(), details, List.of(), validateOnly -> new Quotas(planner.client)
-                        .alter(target.parts(), changes, validateOnly)));
+        planner.plan.changes.add(new Change(
+                step,
+                target.toString(),
+                details,
+                List.of(),
+                validateOnly -> new Quotas(planner.client).alter(target.parts(), changes, validateOnly)));
     }
 }

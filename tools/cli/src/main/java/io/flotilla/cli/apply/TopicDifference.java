@@ -122,8 +122,13 @@ final class TopicDifference {
         }
         topic.settings().forEach((key, value) -> details.add(new Detail(key, null, value)));
         created.add(Topics.definition(name, topic.partitions(), topic.replicationFactor(), topic.settings()));
-        plan.changes.add(new Change(Step.CREATE_TOPIC, name, details, List.of(), validateOnly -> new Topics(client)
-                .create(name, topic.partitions(), topic.replicationFactor(), topic.settings(), validateOnly)));
+        plan.changes.add(new Change(
+                Step.CREATE_TOPIC,
+                name,
+                details,
+                List.of(),
+                validateOnly -> new Topics(client)
+                        .create(name, topic.partitions(), topic.replicationFactor(), topic.settings(), validateOnly)));
     }
 
     private void compareSettings(MetadataResponse.Topic topic, LiveCluster.Settings now, Map<String, String> wanted) {
@@ -155,8 +160,12 @@ final class TopicDifference {
                             Stream.ofNullable(retention.get(topic)).flatMap(change -> change.risks().stream()),
                             details.stream().flatMap(detail -> SettingValues.lostGuard(detail).stream()))
                     .toList();
-            plan.changes.add(
-                    new Change(Step.ALTER_SETTINGS, topic, details, warnings, validateOnly -> new Configs(client)
+            plan.changes.add(new Change(
+                    Step.ALTER_SETTINGS,
+                    topic,
+                    details,
+                    warnings,
+                    validateOnly -> new Configs(client)
                             .alter(Configs.Resource.TOPIC, topic, SettingValues.change(details), validateOnly)));
         });
         plan.preview = plan.preview.and(loss.ofTopics(changes));
@@ -204,8 +213,8 @@ final class TopicDifference {
             return;
         }
         deleted.add(name);
-        plan.changes.add(
-                new Change(Step.DELETE_TOPIC, name, List.of(), List.of("all its records are deleted"), validateOnly -> {
+        plan.changes.add(new Change(
+                Step.DELETE_TOPIC, name, List.of(), List.of("all its records are deleted"), validateOnly -> {
                     if (!validateOnly) {
                         new Topics(client).delete(name);
                     } else if (!planner.cluster.mayOnTopic(Operation.DELETE, name)) {

@@ -142,8 +142,11 @@ final class TopicRulesSection {
                 .map(rule -> fields(rule, (name, value) -> value))
                 .toList());
         Configs.Change change = new Configs.Change(Map.of(SETTING, json), List.of());
-        return Optional.of(
-                new Change(Change.Step.SET_TOPIC_RULES, KEY, details, List.of(), validateOnly -> new Configs(client)
-                        .alter(Configs.Resource.ALL_BROKERS, "", change, validateOnly)));
+        return Optional.of(new Change(
+                Change.Step.SET_TOPIC_RULES,
+                KEY,
+                details,
+                List.of(),
+                validateOnly -> new Configs(client).alter(Configs.Resource.ALL_BROKERS, "", change, validateOnly)));
     }
 }

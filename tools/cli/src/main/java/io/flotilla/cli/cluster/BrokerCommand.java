@@ -69,8 +69,9 @@ public final class BrokerCommand implements Runnable {
                     Amounts.bytes(broker.freeBytes()));
         }
         table.print(out());
-        status.brokers().stream().filter(broker -> broker.blocker() != null).forEach(broker -> out().println(
-                        "Broker " + broker.id() + " is blocked: " + broker.blocker()));
+        status.brokers().stream()
+                .filter(broker -> broker.blocker() != null)
+                .forEach(broker -> out().println("Broker " + broker.id() + " is blocked: " + broker.blocker()));
     }
 
     private static Map<String, Object> fields(Balancing.Broker broker, Balancing.Status status) {

@@ -79,10 +79,12 @@ public final class ClusterCommand implements Runnable {
             out().println("No broker runs in " + cluster.dir());
             return 0;
         }
-        cluster.stop(STOP_TIMEOUT_MS, broker -> spec.commandLine()
-                .getErr()
-                .println("flotilla: broker " + broker.id() + " did not stop in " + STOP_TIMEOUT_MS / 1000
-                        + " s and was killed; see " + broker.log()));
+        cluster.stop(
+                STOP_TIMEOUT_MS,
+                broker -> spec.commandLine()
+                        .getErr()
+                        .println("flotilla: broker " + broker.id() + " did not stop in " + STOP_TIMEOUT_MS / 1000
+                                + " s and was killed; see " + broker.log()));
         out().println("Stopped " + running.size() + " of " + count(cluster));
         return 0;
     }

@@ -62,13 +62,14 @@ final class CheckCommand implements Callable<Integer> {
         new Usage(spec).requirePositive("--brokers", brokers, MAX_BROKERS);
         Report report = check(
                 new SourceCheck.Selection(source.topicPattern(), source.topics(), source.matcher("--groups", groups)));
-        source.problemsAsLink().forEach(problem -> report.findings()
-                .add(
-                        Level.WARNING,
-                        "client-file",
-                        "A broker does not start with a link that names this client file.",
-                        "Correct the file, or set these properties on the link.",
-                        problem));
+        source.problemsAsLink()
+                .forEach(problem -> report.findings()
+                        .add(
+                                Level.WARNING,
+                                "client-file",
+                                "A broker does not start with a link that names this client file.",
+                                "Correct the file, or set these properties on the link.",
+                                problem));
         boolean ok = report.findings().count(Level.PROBLEM) + report.findings().count(Level.UNCHECKED) == 0;
         if (json) {
             spec.commandLine().getOut().println(Json.of(toJson(report, ok)));

@@ -49,8 +49,10 @@ record VerificationFormat(List<Result> results, List<Notice> notCopied) {
                             difference.offset(),
                             Json.name(difference.field()),
                             difference.detail()));
-            comparison.leftOut().forEach(range -> leftOut.computeIfAbsent(range.reason(), first -> new ArrayList<>())
-                    .add("%s %d to %d".formatted(result.partition(), range.start(), range.end() - 1)));
+            comparison
+                    .leftOut()
+                    .forEach(range -> leftOut.computeIfAbsent(range.reason(), first -> new ArrayList<>())
+                            .add("%s %d to %d".formatted(result.partition(), range.start(), range.end() - 1)));
         }
         leftOut.forEach((reason, ranges) ->
                 out.printf("Offsets left out because %s:%n  %s%n", reason.text(), abridged(ranges)));

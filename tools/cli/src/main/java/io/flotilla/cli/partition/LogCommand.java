@@ -85,10 +85,11 @@ public final class LogCommand implements Runnable {
             line.append(Json.line(object));
         } else {
             line.append(PARTS.contains(fact.kind()) ? "    " : "  ").append(fact.kind());
-            fact.fields().forEach((name, value) -> line.append("  ")
-                    .append(name)
-                    .append(": ")
-                    .append(value instanceof String text ? visible(text) : value));
+            fact.fields()
+                    .forEach((name, value) -> line.append("  ")
+                            .append(name)
+                            .append(": ")
+                            .append(value instanceof String text ? visible(text) : value));
         }
         out().println(
                         json || !fact.kind().equals("file")

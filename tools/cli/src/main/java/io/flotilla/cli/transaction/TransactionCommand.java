@@ -190,8 +190,10 @@ public final class TransactionCommand implements Runnable {
             @Option(names = "--yes", description = Confirmation.HELP) boolean yes) {
         if (id != null && partition == null && startOffset == null) {
             try (KafkaClient client = cluster.connect()) {
-                abortOngoing(new Transactions(client), id, preview -> cluster.confirmation(client)
-                        .require(preview, yes));
+                abortOngoing(
+                        new Transactions(client),
+                        id,
+                        preview -> cluster.confirmation(client).require(preview, yes));
             }
         } else if (id == null && partition != null && startOffset != null) {
             try (KafkaClient client = cluster.connect()) {

@@ -75,29 +75,39 @@ class GroupCommandTest extends CommandFixture {
     private static FakeKafka withGroup(String id) throws IOException {
         FakeKafka kafka = new FakeKafka().topic("orders", 1);
         HostPort address = HostPort.parse(kafka.bootstrap());
-        kafka.on(ApiKey.FIND_COORDINATOR, FindCoordinatorRequest.class, request -> FindCoordinatorResponse.builder()
-                .coordinators(List.of(FindCoordinatorResponse.Coordinator.builder()
-                        .key(id)
-                        .nodeId(1)
-                        .host(address.host())
-                        .port(address.port())
-                        .build()))
-                .build());
-        kafka.on(ApiKey.DESCRIBE_GROUPS, DescribeGroupsRequest.class, request -> DescribeGroupsResponse.builder()
-                .groups(List.of(DescribeGroupsResponse.Group.builder()
-                        .groupId(id)
-                        .groupState("Stable")
-                        .protocolType("connect")
-                        .members(List.of(DescribeGroupsResponse.Member.builder()
-                                .memberId("worker-1")
-                                .clientId("connect-a")
-                                .clientHost("/10.0.0.7")
+        kafka.on(
+                ApiKey.FIND_COORDINATOR,
+                FindCoordinatorRequest.class,
+                request -> FindCoordinatorResponse.builder()
+                        .coordinators(List.of(FindCoordinatorResponse.Coordinator.builder()
+                                .key(id)
+                                .nodeId(1)
+                                .host(address.host())
+                                .port(address.port())
                                 .build()))
-                        .build()))
-                .build());
-        kafka.on(ApiKey.OFFSET_FETCH, OffsetFetchRequest.class, request -> OffsetFetchResponse.builder()
-                .groups(List.of(OffsetFetchResponse.Group.builder().groupId(id).build()))
-                .build());
+                        .build());
+        kafka.on(
+                ApiKey.DESCRIBE_GROUPS,
+                DescribeGroupsRequest.class,
+                request -> DescribeGroupsResponse.builder()
+                        .groups(List.of(DescribeGroupsResponse.Group.builder()
+                                .groupId(id)
+                                .groupState("Stable")
+                                .protocolType("connect")
+                                .members(List.of(DescribeGroupsResponse.Member.builder()
+                                        .memberId("worker-1")
+                                        .clientId("connect-a")
+                                        .clientHost("/10.0.0.7")
+                                        .build()))
+                                .build()))
+                        .build());
+        kafka.on(
+                ApiKey.OFFSET_FETCH,
+                OffsetFetchRequest.class,
+                request -> OffsetFetchResponse.builder()
+                        .groups(List.of(
+                                OffsetFetchResponse.Group.builder().groupId(id).build()))
+                        .build());
         return kafka;
     }
 }

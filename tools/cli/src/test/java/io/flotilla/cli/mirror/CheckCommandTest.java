@@ -103,15 +103,18 @@ class CheckCommandTest extends CommandFixture {
                 .leaderId(1)
                 .replicaNodes(List.of(1, 2))
                 .build();
-        old.on(ApiKey.METADATA, MetadataRequest.class, request -> MetadataResponse.builder()
-                .brokers(List.of(new MetadataResponse.Broker(1, "127.0.0.1", port, null)))
-                .topics(names.stream()
-                        .map(name -> MetadataResponse.Topic.builder()
-                                .name(name)
-                                .partitions(List.of(partition))
-                                .build())
-                        .toList())
-                .build());
+        old.on(
+                ApiKey.METADATA,
+                MetadataRequest.class,
+                request -> MetadataResponse.builder()
+                        .brokers(List.of(new MetadataResponse.Broker(1, "127.0.0.1", port, null)))
+                        .topics(names.stream()
+                                .map(name -> MetadataResponse.Topic.builder()
+                                        .name(name)
+                                        .partitions(List.of(partition))
+                                        .build())
+                                .toList())
+                        .build());
         old.on(
                 ApiKey.DESCRIBE_CONFIGS,
                 DescribeConfigsRequest.class,

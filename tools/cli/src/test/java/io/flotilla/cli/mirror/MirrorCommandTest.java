@@ -28,10 +28,13 @@ class MirrorCommandTest extends CommandFixture {
     @BeforeEach
     void start() throws IOException {
         kafka = new FakeKafka().topic("orders", 2).supports("flotilla.version", 8);
-        kafka.on(ApiKey.ALTER_MIRROR, AlterMirrorRequest.class, request -> AlterMirrorResponse.builder()
-                .sourceClusterId("kafka-id")
-                .topics(List.of("orders"))
-                .build());
+        kafka.on(
+                ApiKey.ALTER_MIRROR,
+                AlterMirrorRequest.class,
+                request -> AlterMirrorResponse.builder()
+                        .sourceClusterId("kafka-id")
+                        .topics(List.of("orders"))
+                        .build());
     }
 
     @AfterEach
@@ -159,9 +162,12 @@ class MirrorCommandTest extends CommandFixture {
     /** Answers with these in turn, and then keeps to the last. */
     private void reports(Link.Builder... links) {
         AtomicInteger asked = new AtomicInteger();
-        kafka.on(ApiKey.DESCRIBE_MIRRORS, DescribeMirrorsRequest.class, request -> DescribeMirrorsResponse.builder()
-                .links(List.of(links[Math.min(asked.getAndIncrement(), links.length - 1)].build()))
-                .build());
+        kafka.on(
+                ApiKey.DESCRIBE_MIRRORS,
+                DescribeMirrorsRequest.class,
+                request -> DescribeMirrorsResponse.builder()
+                        .links(List.of(links[Math.min(asked.getAndIncrement(), links.length - 1)].build()))
+                        .build());
     }
 
     private int mirror(String arguments) {

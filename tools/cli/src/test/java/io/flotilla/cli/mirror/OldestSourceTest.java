@@ -66,8 +66,9 @@ class OldestSourceTest extends CommandFixture {
                     .doesNotContain("PROBLEM", "Could not read groups");
             assertThat(run(0, "mirror create old --topics orders --groups .* --acls" + here))
                     .contains("no topic ids");
-            Await.until("the first record is copied", () -> run(0, "mirror status" + here)
-                    .contains("caught up"));
+            Await.until(
+                    "the first record is copied",
+                    () -> run(0, "mirror status" + here).contains("caught up"));
             proxy.versions.put(ApiKey.PRODUCE, 7);
             proxy.versions.put(ApiKey.INIT_PRODUCER_ID, 1);
             run(0, "produce orders" + there);

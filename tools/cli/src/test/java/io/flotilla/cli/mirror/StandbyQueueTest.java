@@ -118,8 +118,9 @@ class StandbyQueueTest {
     @Test
     void cleanUpsAndSeeksByPatternLeaveTheCopiedGroupsAlone() throws Exception {
         redrive(primary, "early", 1);
-        Await.until("the link has copied the redrive", () -> must(standby, "group list")
-                .contains("workers.flotilla-redrive"));
+        Await.until(
+                "the link has copied the redrive",
+                () -> must(standby, "group list").contains("workers.flotilla-redrive"));
         must(standby, "topic create own -p 1");
         must(standby, "group seek local --create consumer --topic own --to-start");
 

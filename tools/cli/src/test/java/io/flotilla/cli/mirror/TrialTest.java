@@ -188,8 +188,10 @@ class TrialTest extends CommandFixture {
         Await.until("the empty topic is a mirror", () -> run(here, "mirror verify old --topics orders-empty") == 0);
         assertThat(out()).contains("nothing to compare");
         must(here, "mirror pause old");
-        Await.until("both are paused", () -> must(here, "mirror status old")
-                .matches("(?s).*empty +mirroring +paused.*late +mirroring +paused.*"));
+        Await.until(
+                "both are paused",
+                () -> must(here, "mirror status old")
+                        .matches("(?s).*empty +mirroring +paused.*late +mirroring +paused.*"));
         write(source, "orders-empty", 1);
         write(source, "orders-late", 1);
 
@@ -215,9 +217,11 @@ class TrialTest extends CommandFixture {
     }
 
     private void awaitRecords(String topic, int count) {
-        Await.until(topic + " is copied", () -> link().partitions()
-                .anyMatch(partition -> partition.id().topic().equals(topic)
-                        && Objects.equals(partition.copiedOffset(), (long) count)));
+        Await.until(
+                topic + " is copied",
+                () -> link().partitions()
+                        .anyMatch(partition -> partition.id().topic().equals(topic)
+                                && Objects.equals(partition.copiedOffset(), (long) count)));
     }
 
     private void create(OneBroker cluster, String topic, int records) throws Exception {

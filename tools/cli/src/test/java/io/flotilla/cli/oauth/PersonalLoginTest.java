@@ -77,8 +77,9 @@ class PersonalLoginTest {
         assertThat(List.of(tokens.get(), tokens.get())).containsOnly("stored");
 
         now = now.plusSeconds(5);
-        assertThatThrownBy(tokens::get).isInstanceOfSatisfying(OAuthException.class, e -> assertThat(e.isOutage())
-                .isTrue());
+        assertThatThrownBy(tokens::get)
+                .isInstanceOfSatisfying(
+                        OAuthException.class, e -> assertThat(e.isOutage()).isTrue());
         assertThat(tokens.get()).startsWith("eyJ");
     }
 

@@ -81,8 +81,9 @@ class ExplainTest {
 
     @Test
     void brokenLinksPreventAnElection() {
-        IntStream.rangeClosed(1, 3).forEach(id -> now.with(id, open(3, -1, 101).electionCause("broker 2 went silent"))
-                .cut(id, id % 3 + 1));
+        IntStream.rangeClosed(1, 3)
+                .forEach(id -> now.with(id, open(3, -1, 101).electionCause("broker 2 went silent"))
+                        .cut(id, id % 3 + 1));
         assertThat(text())
                 .contains("No voter reaches a majority", "An election is needed because broker 2 went silent.")
                 .doesNotContain("within seconds", "start broker");

@@ -55,10 +55,13 @@ class PartitionCommandTest extends CommandFixture {
                             ReportedReplicas.leading(1, 3, 0)
                                     .voters(List.of(1, 2))
                                     .assigned(List.of(1, 2))));
-            kafka.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> RangeChecksumResponse.builder()
-                    .firstIndex(request.firstIndex())
-                    .lastIndex(1)
-                    .build());
+            kafka.on(
+                    ApiKey.RANGE_CHECKSUM,
+                    RangeChecksumRequest.class,
+                    request -> RangeChecksumResponse.builder()
+                            .firstIndex(request.firstIndex())
+                            .lastIndex(1)
+                            .build());
 
             assertThat(flotilla("partition", "verify", "orders-0", "-b", kafka.bootstrap()))
                     .isEqualTo(1);
@@ -88,9 +91,12 @@ class PartitionCommandTest extends CommandFixture {
                             .voters(List.of(1))
                             .assigned(List.of(1)));
             kafka.on(ApiKey.DESCRIBE_REPLICAS, DescribeReplicasRequest.class, request -> replicas);
-            kafka.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> RangeChecksumResponse.builder()
-                    .errorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code())
-                    .build());
+            kafka.on(
+                    ApiKey.RANGE_CHECKSUM,
+                    RangeChecksumRequest.class,
+                    request -> RangeChecksumResponse.builder()
+                            .errorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code())
+                            .build());
             answerMetadata(
                     kafka,
                     MetadataResponse.Topic.builder()
@@ -148,14 +154,17 @@ class PartitionCommandTest extends CommandFixture {
 
     private static void answerMetadata(FakeKafka kafka, MetadataResponse.Topic topic) {
         HostPort address = HostPort.parse(kafka.bootstrap());
-        kafka.on(ApiKey.METADATA, MetadataRequest.class, request -> MetadataResponse.builder()
-                .brokers(List.of(MetadataResponse.Broker.builder()
-                        .nodeId(1)
-                        .host(address.host())
-                        .port(address.port())
-                        .build()))
-                .topics(List.of(topic))
-                .build());
+        kafka.on(
+                ApiKey.METADATA,
+                MetadataRequest.class,
+                request -> MetadataResponse.builder()
+                        .brokers(List.of(MetadataResponse.Broker.builder()
+                                .nodeId(1)
+                                .host(address.host())
+                                .port(address.port())
+                                .build()))
+                        .topics(List.of(topic))
+                        .build());
     }
 
     /** Retention leaves a log that ends where it begins, and that is not at offset 0. */
@@ -169,12 +178,15 @@ class PartitionCommandTest extends CommandFixture {
                     request -> ReportedReplicas.answer(
                             1,
                             ReportedReplicas.leading(1, 3, 0).voters(List.of(1)).assigned(List.of(1))));
-            kafka.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> RangeChecksumResponse.builder()
-                    .firstIndex(45)
-                    .lastIndex(44)
-                    .firstOffset(40)
-                    .endOffset(40)
-                    .build());
+            kafka.on(
+                    ApiKey.RANGE_CHECKSUM,
+                    RangeChecksumRequest.class,
+                    request -> RangeChecksumResponse.builder()
+                            .firstIndex(45)
+                            .lastIndex(44)
+                            .firstOffset(40)
+                            .endOffset(40)
+                            .build());
 
             assertThat(flotilla("partition", "verify", "orders-0", "-b", kafka.bootstrap()))
                     .isZero();
@@ -311,9 +323,12 @@ class PartitionCommandTest extends CommandFixture {
                     .port(parsed.port())
                     .build());
         }
-        kafka.on(ApiKey.DESCRIBE_CLUSTER, DescribeClusterRequest.class, request -> DescribeClusterResponse.builder()
-                .clusterId("c")
-                .brokers(brokers)
-                .build());
+        kafka.on(
+                ApiKey.DESCRIBE_CLUSTER,
+                DescribeClusterRequest.class,
+                request -> DescribeClusterResponse.builder()
+                        .clusterId("c")
+                        .brokers(brokers)
+                        .build());
     }
 }

@@ -164,9 +164,11 @@ class BrokerLogTest {
             log.warn("x".repeat(2000));
         }
 
-        assertThat(dir.toFile().listFiles()).hasSizeGreaterThan(2).allSatisfy(each -> assertThat(
-                        PosixFilePermissions.toString(Files.getPosixFilePermissions(each.toPath())))
-                .endsWith("---"));
+        assertThat(dir.toFile().listFiles())
+                .hasSizeGreaterThan(2)
+                .allSatisfy(
+                        each -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(each.toPath())))
+                                .endsWith("---"));
     }
 
     private Logger logger(Map<String, String> settings) {

@@ -101,8 +101,10 @@ class ConsoleAddressTest extends CommandFixture {
         admin("", "acl create --user bob --operation describe --topic t --host 127.0.0.4/30");
         admin("", "topic create hidden --partitions 1");
         admin("", "acl create --user bob --operation describe --topic hidden --host " + ALLOWED);
-        Await.until("all have the ACLs", () -> brokers.stream()
-                .allMatch(broker -> broker.image().acls().all().size() == 3));
+        Await.until(
+                "all have the ACLs",
+                () -> brokers.stream()
+                        .allMatch(broker -> broker.image().acls().all().size() == 3));
 
         String csrf = "&csrf=" + find("name=\"csrf\" value=\"([^\"]+)", browse(ALLOWED, "GET /login", ""));
         assertThat(browse(DENIED, "POST /login", "user=bob&password=wrong" + csrf))
@@ -110,8 +112,10 @@ class ConsoleAddressTest extends CommandFixture {
         awaitAudit(1, "login_failed");
         cookie = find("(?i)set-cookie: ([^;]+)", browse(ALLOWED, "POST /login", "user=bob&password=right" + csrf));
 
-        Await.until("both records show", () -> Stream.of("first-record", "second-record")
-                .allMatch(browse(ALLOWED, "GET /topics/t/records", "")::contains));
+        Await.until(
+                "both records show",
+                () -> Stream.of("first-record", "second-record")
+                        .allMatch(browse(ALLOWED, "GET /topics/t/records", "")::contains));
         Await.until("both topics show", () -> browse(ALLOWED, "GET /topics", "").contains("/topics/hidden"));
 
         assertThat(browse(DENIED, "GET /topics", "")).contains("/topics/t").doesNotContain("/topics/hidden");

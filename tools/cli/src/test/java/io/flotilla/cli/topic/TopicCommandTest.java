@@ -50,13 +50,16 @@ class TopicCommandTest extends CommandFixture {
     @Test
     void createPrintsOnlyWhatItKnowsToAUserWhoMayNotDescribe() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
-            kafka.on(ApiKey.CREATE_TOPICS, CreateTopicsRequest.class, request -> CreateTopicsResponse.builder()
-                    .topics(List.of(CreateTopicsResponse.Topic.builder()
-                            .name("orders")
-                            .numPartitions(-1)
-                            .replicationFactor((short) -1)
-                            .build()))
-                    .build());
+            kafka.on(
+                    ApiKey.CREATE_TOPICS,
+                    CreateTopicsRequest.class,
+                    request -> CreateTopicsResponse.builder()
+                            .topics(List.of(CreateTopicsResponse.Topic.builder()
+                                    .name("orders")
+                                    .numPartitions(-1)
+                                    .replicationFactor((short) -1)
+                                    .build()))
+                            .build());
             assertThat(flotilla("topic", "create", "orders", "-b", kafka.bootstrap()))
                     .isZero();
             assertThat(flotilla("topic", "create", "orders", "-p", "4", "-b", kafka.bootstrap()))
@@ -112,9 +115,13 @@ class TopicCommandTest extends CommandFixture {
     @Test
     void onlyAnInternalTopicNeedsForceToBeDeleted() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("__consumer_offsets", 1)) {
-            kafka.on(ApiKey.DELETE_TOPICS, DeleteTopicsRequest.class, request -> DeleteTopicsResponse.builder()
-                    .responses(List.of(DeleteTopicsResponse.Topic.builder().build()))
-                    .build());
+            kafka.on(
+                    ApiKey.DELETE_TOPICS,
+                    DeleteTopicsRequest.class,
+                    request -> DeleteTopicsResponse.builder()
+                            .responses(
+                                    List.of(DeleteTopicsResponse.Topic.builder().build()))
+                            .build());
 
             assertThat(flotilla("topic", "delete", "__consumer_offsets", "-b", kafka.bootstrap()))
                     .isEqualTo(1);

@@ -46,24 +46,34 @@ class VerifyTableCommandTest extends CommandFixture {
 
     private int verify(String arguments, List<Difference> inPartitionOne) throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 2)) {
-            kafka.on(ApiKey.LIST_OFFSETS, ListOffsetsRequest.class, request -> ListOffsetsResponse.builder()
-                    .build());
             kafka.on(
-                    ApiKey.DESCRIBE_LOG_DIRS, DescribeLogDirsRequest.class, request -> DescribeLogDirsResponse.builder()
+                    ApiKey.LIST_OFFSETS,
+                    ListOffsetsRequest.class,
+                    request -> ListOffsetsResponse.builder().build());
+            kafka.on(
+                    ApiKey.DESCRIBE_LOG_DIRS,
+                    DescribeLogDirsRequest.class,
+                    request -> DescribeLogDirsResponse.builder()
                             .errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code())
                             .build());
-            kafka.on(ApiKey.DESCRIBE_TABLES, DescribeTablesRequest.class, request -> DescribeTablesResponse.builder()
-                    .tables(List.of(
-                            new DescribeTablesResponse.Table("orders", "flotilla.orders", 0, 0, 0, -1, "", 0, -1, "")))
-                    .build());
-            kafka.on(ApiKey.VERIFY_TABLE, VerifyTableRequest.class, request -> VerifyTableResponse.builder()
-                    .nextOffset(10)
-                    .tableOffset(10)
-                    .lastStableOffset(12)
-                    .equal(7)
-                    .compacted(1)
-                    .differences(request.partition() == 1 ? inPartitionOne : List.of())
-                    .build());
+            kafka.on(
+                    ApiKey.DESCRIBE_TABLES,
+                    DescribeTablesRequest.class,
+                    request -> DescribeTablesResponse.builder()
+                            .tables(List.of(new DescribeTablesResponse.Table(
+                                    "orders", "flotilla.orders", 0, 0, 0, -1, "", 0, -1, "")))
+                            .build());
+            kafka.on(
+                    ApiKey.VERIFY_TABLE,
+                    VerifyTableRequest.class,
+                    request -> VerifyTableResponse.builder()
+                            .nextOffset(10)
+                            .tableOffset(10)
+                            .lastStableOffset(12)
+                            .equal(7)
+                            .compacted(1)
+                            .differences(request.partition() == 1 ? inPartitionOne : List.of())
+                            .build());
             return flotilla(("topic verify-table " + arguments + " -b " + kafka.bootstrap()).split(" ", -1));
         }
     }

@@ -37,30 +37,39 @@ class TransactionCommandTest extends CommandFixture {
     void start() throws IOException {
         kafka = new FakeKafka().topic("orders", 1);
         HostPort address = HostPort.parse(kafka.bootstrap());
-        kafka.on(ApiKey.FIND_COORDINATOR, FindCoordinatorRequest.class, request -> FindCoordinatorResponse.builder()
-                .coordinators(List.of(new FindCoordinatorResponse.Coordinator(
-                        "", 1, address.host(), address.port(), (short) 0, null)))
-                .build());
-        kafka.on(ApiKey.LIST_TRANSACTIONS, ListTransactionsRequest.class, request -> ListTransactionsResponse.builder()
-                .transactionStates(Stream.of(
-                                new ListTransactionsResponse.Transaction("billing", 7, "Ongoing"),
-                                new ListTransactionsResponse.Transaction("audit", 8, "CompleteCommit"))
-                        .filter(one -> matches(request.stateFilters(), one.transactionState())
-                                && matches(request.producerIdFilters(), one.producerId()))
-                        .toList())
-                .build());
+        kafka.on(
+                ApiKey.FIND_COORDINATOR,
+                FindCoordinatorRequest.class,
+                request -> FindCoordinatorResponse.builder()
+                        .coordinators(List.of(new FindCoordinatorResponse.Coordinator(
+                                "", 1, address.host(), address.port(), (short) 0, null)))
+                        .build());
+        kafka.on(
+                ApiKey.LIST_TRANSACTIONS,
+                ListTransactionsRequest.class,
+                request -> ListTransactionsResponse.builder()
+                        .transactionStates(Stream.of(
+                                        new ListTransactionsResponse.Transaction("billing", 7, "Ongoing"),
+                                        new ListTransactionsResponse.Transaction("audit", 8, "CompleteCommit"))
+                                .filter(one -> matches(request.stateFilters(), one.transactionState())
+                                        && matches(request.producerIdFilters(), one.producerId()))
+                                .toList())
+                        .build());
         kafka.on(
                 ApiKey.DESCRIBE_TRANSACTIONS,
                 DescribeTransactionsRequest.class,
                 request -> new DescribeTransactionsResponse(
                         0, List.of(described(request.transactionalIds().get(0)))));
         kafka.on(ApiKey.DESCRIBE_PRODUCERS, DescribeProducersRequest.class, request -> producers());
-        kafka.on(ApiKey.INIT_PRODUCER_ID, InitProducerIdRequest.class, request -> InitProducerIdResponse.builder()
-                .errorCode(
-                        kafka.requests(InitProducerIdRequest.class).size() == 1
-                                ? ErrorCode.CONCURRENT_TRANSACTIONS.code()
-                                : ErrorCode.NONE.code())
-                .build());
+        kafka.on(
+                ApiKey.INIT_PRODUCER_ID,
+                InitProducerIdRequest.class,
+                request -> InitProducerIdResponse.builder()
+                        .errorCode(
+                                kafka.requests(InitProducerIdRequest.class).size() == 1
+                                        ? ErrorCode.CONCURRENT_TRANSACTIONS.code()
+                                        : ErrorCode.NONE.code())
+                        .build());
         kafka.on(
                 ApiKey.WRITE_TXN_MARKERS,
                 WriteTxnMarkersRequest.class,

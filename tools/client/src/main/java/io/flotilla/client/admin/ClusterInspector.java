@@ -331,10 +331,11 @@ public final class ClusterInspector {
                 client,
                 List.of(Objects.requireNonNull(registered.get(leader.id()))),
                 probe -> TopicRuleUse.rules(client, probe));
-        return TopicRuleUse.measure(rules.answers().getOrDefault(leader.id(), List.of()), request -> BrokerSurvey.of(
-                        client, answering(), probe -> probe.ask(request))
-                .answers()
-                .values());
+        return TopicRuleUse.measure(
+                rules.answers().getOrDefault(leader.id(), List.of()),
+                request -> BrokerSurvey.of(client, answering(), probe -> probe.ask(request))
+                        .answers()
+                        .values());
     }
 
     private List<DescribeClusterResponse.Broker> answering() {
@@ -347,8 +348,9 @@ public final class ClusterInspector {
         // An older release does not answer. The rest is still enough to guide its rolling upgrade.
         var request = DescribeBalanceRequest.builder().build();
         BrokerSurvey<Balancing.Status> survey = BrokerSurvey.of(
-                client, List.of(Objects.requireNonNull(registered.get(leader.id()))), probe -> new Balancing(client)
-                        .status(probe.ask(request)));
+                client,
+                List.of(Objects.requireNonNull(registered.get(leader.id()))),
+                probe -> new Balancing(client).status(probe.ask(request)));
         return survey.answers().values().stream().findFirst();
     }
 }

@@ -133,7 +133,8 @@ public final class Configs {
         return client.retrying(() -> client.call(request)).results().stream()
                 .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
                 .collect(Collectors.toMap(
-                        DescribeConfigsResponse.Resource::resourceName, topic -> topic.configs().stream()
+                        DescribeConfigsResponse.Resource::resourceName,
+                        topic -> topic.configs().stream()
                                 .filter(config -> config.value() != null)
                                 .collect(Collectors.toMap(
                                         DescribeConfigsResponse.Config::name, DescribeConfigsResponse.Config::value))));

@@ -152,10 +152,12 @@ public record DirectoryDrain(KafkaClient client, int broker, String path) {
     /** Returns the sizes in bytes of a directory's replicas, or of the copies that are arriving there. */
     private static SortedMap<TopicPartition, Long> replicas(LogDir directory, boolean arriving) {
         SortedMap<TopicPartition, Long> sizes = new TreeMap<>();
-        directory.topics().forEach(topic -> topic.partitions().stream()
-                .filter(replica -> replica.isFutureKey() == arriving)
-                .forEach(replica -> sizes.put(
-                        new TopicPartition(topic.name(), replica.partitionIndex()), replica.partitionSize())));
+        directory
+                .topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(replica -> replica.isFutureKey() == arriving)
+                        .forEach(replica -> sizes.put(
+                                new TopicPartition(topic.name(), replica.partitionIndex()), replica.partitionSize())));
         return sizes;
     }
 }

@@ -199,12 +199,11 @@ public final class ReplicaComparison implements AutoCloseable {
             return;
         }
         ErrorCode error = ErrorCode.of(answer.errorCode());
-        Kind kind =
-                switch (error) {
-                    case KAFKA_STORAGE_ERROR -> Kind.DAMAGED;
-                    case OFFSET_OUT_OF_RANGE -> Kind.NOT_COMPARED;
-                    default -> Kind.UNREACHABLE;
-                };
+        Kind kind = switch (error) {
+            case KAFKA_STORAGE_ERROR -> Kind.DAMAGED;
+            case OFFSET_OUT_OF_RANGE -> Kind.NOT_COMPARED;
+            default -> Kind.UNREACHABLE;
+        };
         String message = answer.errorMessage() == null ? error.name() : answer.errorMessage();
         note(new Finding(broker, kind, offset, -1, message), findings);
     }

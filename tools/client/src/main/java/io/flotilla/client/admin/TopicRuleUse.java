@@ -32,10 +32,12 @@ public record TopicRuleUse(DescribeTopicRulesResponse.Rule rule, long storedByte
 
     /** Returns the use of every rule, in order. Throws {@link ClientException}, as without {@code DESCRIBE} on the cluster. */
     public static List<TopicRuleUse> read(KafkaClient client) {
-        return measure(client.retrying(() -> rules(client, client.call(REQUEST))), request -> client.brokers()
-                .askAll(probe -> probe.askPatiently(request))
-                .orWarn("the topics' real sizes")
-                .values());
+        return measure(
+                client.retrying(() -> rules(client, client.call(REQUEST))),
+                request -> client.brokers()
+                        .askAll(probe -> probe.askPatiently(request))
+                        .orWarn("the topics' real sizes")
+                        .values());
     }
 
     /** Asks the metadata leader once. */

@@ -106,10 +106,11 @@ public record ClusterBackup(
     /** One line for each broker, although each of its partitions may report. */
     private static List<String> advice(BrokerSurvey<DescribeBackupResponse> survey) {
         List<String> advice = new ArrayList<>();
-        survey.answers().forEach((id, answer) -> answer.alerts().stream()
-                .filter(ClusterBackup::isAdvice)
-                .min(Comparator.comparing(DescribeBackupResponse.Alert::partition))
-                .ifPresent(alert -> advice.add("broker " + id + ": " + alert.message())));
+        survey.answers()
+                .forEach((id, answer) -> answer.alerts().stream()
+                        .filter(ClusterBackup::isAdvice)
+                        .min(Comparator.comparing(DescribeBackupResponse.Alert::partition))
+                        .ifPresent(alert -> advice.add("broker " + id + ": " + alert.message())));
         return advice;
     }
 

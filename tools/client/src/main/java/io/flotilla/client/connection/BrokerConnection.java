@@ -148,13 +148,12 @@ public final class BrokerConnection implements AutoCloseable {
                 login.receive(response);
             }
         } catch (LoginRefusedException e) {
-            String advice =
-                    switch (e.reason()) {
-                        case NO_SASL -> "; check the port and security.protocol";
-                        case WRONG_MECHANISM -> "; set sasl.mechanism";
-                        case UNTRUSTED_BROKER -> "; this may not be the broker that you meant";
-                        case WRONG_PASSWORD, OTHER -> "";
-                    };
+            String advice = switch (e.reason()) {
+                case NO_SASL -> "; check the port and security.protocol";
+                case WRONG_MECHANISM -> "; set sasl.mechanism";
+                case UNTRUSTED_BROKER -> "; this may not be the broker that you meant";
+                case WRONG_PASSWORD, OTHER -> "";
+            };
             throw ClientException.authentication(
                     "cannot log in to " + address + " as " + user + ": " + e.getMessage() + advice);
         }

@@ -102,10 +102,11 @@ public record GroupHistory(
 
     private static GroupHistory of(DescribeGroupHistoryResponse response) {
         Map<TopicPartition, Commit> commits = new HashMap<>();
-        response.commits().forEach(topic -> topic.partitions()
-                .forEach(each -> commits.put(
-                        new TopicPartition(topic.name(), each.partition()),
-                        new Commit(each.timeMs(), each.advance(), each.intervalMs()))));
+        response.commits()
+                .forEach(topic -> topic.partitions()
+                        .forEach(each -> commits.put(
+                                new TopicPartition(topic.name(), each.partition()),
+                                new Commit(each.timeMs(), each.advance(), each.intervalMs()))));
         List<Rebalance> rebalances = response.rebalances().stream()
                 .map(each -> new Rebalance(
                         each.timeMs(),

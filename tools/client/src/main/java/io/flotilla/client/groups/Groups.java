@@ -293,12 +293,11 @@ public final class Groups {
             DeleteGroupsResponse.Group result =
                     client.call(coordinator, request).results().get(0);
             short code = result.errorCode();
-            String detail =
-                    switch (ErrorCode.of(code)) {
-                        case NON_EMPTY_GROUP -> "it has members; stop them first";
-                        case GROUP_ID_NOT_FOUND -> "it does not exist; `flotilla group list` shows all groups";
-                        default -> result.errorMessage();
-                    };
+            String detail = switch (ErrorCode.of(code)) {
+                case NON_EMPTY_GROUP -> "it has members; stop them first";
+                case GROUP_ID_NOT_FOUND -> "it does not exist; `flotilla group list` shows all groups";
+                default -> result.errorMessage();
+            };
             client.check(code, "deleting group " + id, detail, Operation.DELETE.onGroup(id));
             return result;
         });

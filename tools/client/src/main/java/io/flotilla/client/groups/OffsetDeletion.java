@@ -130,12 +130,11 @@ public final class OffsetDeletion {
     }
 
     private void check(short code, @Nullable String message) {
-        String detail =
-                switch (ErrorCode.of(code)) {
-                    case GROUP_SUBSCRIBED_TO_TOPIC -> SUBSCRIBED;
-                    case NON_EMPTY_GROUP -> OCCUPIED;
-                    default -> message;
-                };
+        String detail = switch (ErrorCode.of(code)) {
+            case GROUP_SUBSCRIBED_TO_TOPIC -> SUBSCRIBED;
+            case NON_EMPTY_GROUP -> OCCUPIED;
+            default -> message;
+        };
         client.check(code, doing(), detail, Operation.DELETE.onGroup(group.id()), Operation.READ.onTopic(topic));
     }
 

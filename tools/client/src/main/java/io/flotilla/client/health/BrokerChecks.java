@@ -41,16 +41,17 @@ final class BrokerChecks {
     }
 
     static Stream<Finding> fitness(ClusterState cluster) {
-        return cluster.brokers().stream().flatMap(broker -> broker.status().problems().stream()
-                .filter(problem -> !REASONS_WITH_OWN_KIND.contains(problem.reason()) || problem.recovering())
-                .map(problem -> problem.recovering()
-                        ? new Finding(
-                                Kind.BROKER_RECOVERING,
-                                "Broker %d waits before it leads again. Its last problem: %s"
-                                        .formatted(broker.id(), problem.detail()))
-                        : new Finding(
-                                problem.reason().equals(CLOCK_SKEW) ? Kind.CLOCK_SKEW : Kind.BROKER_UNFIT,
-                                "Broker %d is unfit to lead: %s".formatted(broker.id(), problem.detail()))));
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.status().problems().stream()
+                        .filter(problem -> !REASONS_WITH_OWN_KIND.contains(problem.reason()) || problem.recovering())
+                        .map(problem -> problem.recovering()
+                                ? new Finding(
+                                        Kind.BROKER_RECOVERING,
+                                        "Broker %d waits before it leads again. Its last problem: %s"
+                                                .formatted(broker.id(), problem.detail()))
+                                : new Finding(
+                                        problem.reason().equals(CLOCK_SKEW) ? Kind.CLOCK_SKEW : Kind.BROKER_UNFIT,
+                                        "Broker %d is unfit to lead: %s".formatted(broker.id(), problem.detail()))));
     }
 
     /** The clocks that disagree although their brokers stay fit. {@link #fitness} reports the others. */
@@ -175,10 +176,11 @@ final class BrokerChecks {
     }
 
     static Stream<Finding> codecs(ClusterState cluster) {
-        return cluster.brokers().stream().flatMap(broker -> broker.status().codecFailures().stream()
-                .map(failure -> new Finding(
-                        Kind.CODEC_UNAVAILABLE,
-                        "Broker %d refuses batches of one codec: %s".formatted(broker.id(), failure))));
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.status().codecFailures().stream()
+                        .map(failure -> new Finding(
+                                Kind.CODEC_UNAVAILABLE,
+                                "Broker %d refuses batches of one codec: %s".formatted(broker.id(), failure))));
     }
 
     static Stream<Finding> plannedWork(ClusterState cluster) {

@@ -32,29 +32,32 @@ final class DiskChecks {
     }
 
     static Stream<Finding> slowDisks(ClusterState cluster) {
-        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
-                .filter(Disk::slow)
-                .map(disk -> new Finding(
-                        Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.disks().stream()
+                        .filter(Disk::slow)
+                        .map(disk -> new Finding(
+                                Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
     }
 
     static Stream<Finding> cordons(ClusterState cluster) {
-        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
-                .filter(Disk::cordoned)
-                .map(disk -> new Finding(
-                        Kind.DISK_CORDONED, name(broker, disk) + " is cordoned, and gets no new replicas")));
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.disks().stream()
+                        .filter(Disk::cordoned)
+                        .map(disk -> new Finding(
+                                Kind.DISK_CORDONED, name(broker, disk) + " is cordoned, and gets no new replicas")));
     }
 
     static Stream<Finding> failingMoves(ClusterState cluster) {
-        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
-                .filter(disk -> disk.failedMoves() > 0)
-                .map(disk -> new Finding(
-                        Kind.DISK_MOVE_FAILING,
-                        "%s cannot take replicas: %s to it failed, the last with %s"
-                                .formatted(
-                                        name(broker, disk),
-                                        Amounts.count(disk.failedMoves(), "move"),
-                                        disk.moveFailure()))));
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.disks().stream()
+                        .filter(disk -> disk.failedMoves() > 0)
+                        .map(disk -> new Finding(
+                                Kind.DISK_MOVE_FAILING,
+                                "%s cannot take replicas: %s to it failed, the last with %s"
+                                        .formatted(
+                                                name(broker, disk),
+                                                Amounts.count(disk.failedMoves(), "move"),
+                                                disk.moveFailure()))));
     }
 
     /** One finding for each broker that is down, and one for all that run. A decommission reports its own shortage as a blocker. */
@@ -150,9 +153,11 @@ final class DiskChecks {
 
     /** Why a broker might not return from a stop. Releasing ballast would have freed more, so little of it is left. */
     static Stream<String> restartObstacles(ClusterState cluster, int id) {
-        return cluster.brokers().stream().filter(broker -> broker.id() == id).flatMap(broker -> broker.disks().stream()
-                .filter(disk -> disk.freeBytes() < MIN_RESTART_BYTES && isFull(broker, disk))
-                .map(disk -> name(broker, disk) + " may have too little free space for a restart"));
+        return cluster.brokers().stream()
+                .filter(broker -> broker.id() == id)
+                .flatMap(broker -> broker.disks().stream()
+                        .filter(disk -> disk.freeBytes() < MIN_RESTART_BYTES && isFull(broker, disk))
+                        .map(disk -> name(broker, disk) + " may have too little free space for a restart"));
     }
 
     private static boolean isFull(Broker broker, Disk disk) {

@@ -46,9 +46,10 @@ final class ListenerChecks {
         if (cluster.brokers().size() == 1) {
             return unusable.toList();
         }
-        Stream<String> expired = cluster.brokers().stream().flatMap(broker -> broker.status().certificates().stream()
-                .filter(certificate -> certificate.betweenBrokers() && expiresWithin(RESTART_TIME, certificate))
-                .map(certificate -> expiry(broker, certificate)));
+        Stream<String> expired = cluster.brokers().stream()
+                .flatMap(broker -> broker.status().certificates().stream()
+                        .filter(certificate -> certificate.betweenBrokers() && expiresWithin(RESTART_TIME, certificate))
+                        .map(certificate -> expiry(broker, certificate)));
         Stream<String> untrusted = PeerTrust.of(cluster, id).map(PeerTrust.Distrust::message);
         return Stream.concat(unusable, Stream.concat(expired, untrusted)).toList();
     }

@@ -65,8 +65,10 @@ public final class DeadLetterReader {
     private Map<TopicPartition, Long> sent(KafkaClient client, DeadLetterQueue queue, boolean stable) {
         try {
             return client.brokers()
-                    .askCoordinator(queue.redriveId(), coordinator -> new CommittedOffsets(client, coordinator, stable)
-                            .read(queue.redriveId(), fetcher.directory().partitions(), fetcher.directory()));
+                    .askCoordinator(
+                            queue.redriveId(),
+                            coordinator -> new CommittedOffsets(client, coordinator, stable)
+                                    .read(queue.redriveId(), fetcher.directory().partitions(), fetcher.directory()));
         } catch (ClientException e) {
             // A redrive deletes what it has sent from built-in topics, so counting their letters needs no further
             // right.

@@ -131,23 +131,21 @@ public enum RecordType {
             return Optional.empty();
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        String text =
-                switch (this) {
-                    case STRING, UUID -> new String(bytes, UTF_8);
-                    case INT16 -> Short.toString(buffer.getShort());
-                    case INT32 -> Integer.toString(buffer.getInt());
-                    case INT64 -> Long.toString(buffer.getLong());
-                    case FLOAT -> Float.toString(buffer.getFloat());
-                    case DOUBLE -> Double.toString(buffer.getDouble());
-                    case BOOLEAN -> Boolean.toString(bytes[0] != 0);
-                    case HEX -> HexFormat.of().formatHex(bytes);
-                };
-        boolean valid =
-                switch (this) {
-                    case STRING, BOOLEAN -> Arrays.equals(encode(text), bytes);
-                    case UUID -> UUID_TEXT.matcher(text).matches();
-                    default -> true;
-                };
+        String text = switch (this) {
+            case STRING, UUID -> new String(bytes, UTF_8);
+            case INT16 -> Short.toString(buffer.getShort());
+            case INT32 -> Integer.toString(buffer.getInt());
+            case INT64 -> Long.toString(buffer.getLong());
+            case FLOAT -> Float.toString(buffer.getFloat());
+            case DOUBLE -> Double.toString(buffer.getDouble());
+            case BOOLEAN -> Boolean.toString(bytes[0] != 0);
+            case HEX -> HexFormat.of().formatHex(bytes);
+        };
+        boolean valid = switch (this) {
+            case STRING, BOOLEAN -> Arrays.equals(encode(text), bytes);
+            case UUID -> UUID_TEXT.matcher(text).matches();
+            default -> true;
+        };
         return valid ? Optional.of(text) : Optional.empty();
     }
 

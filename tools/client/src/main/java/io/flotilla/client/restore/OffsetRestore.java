@@ -45,8 +45,10 @@ record OffsetRestore(KafkaClient client, MetadataResponse.Topic topic) {
 
     private void start(String group, Map<TopicPartition, Long> missing) {
         ShareOffsets coordinator = new ShareOffsets(client, client.coordinator(group));
-        coordinator.readAll(List.of(group)).values().forEach(figures -> missing.keySet()
-                .removeAll(figures.starts().keySet()));
+        coordinator
+                .readAll(List.of(group))
+                .values()
+                .forEach(figures -> missing.keySet().removeAll(figures.starts().keySet()));
         if (!missing.isEmpty()) {
             coordinator.reset(group, missing);
         }

@@ -115,10 +115,14 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                 });
         for (int number = 0; number < rescued.partitions().size(); number++) {
             String name = newName + "-" + number + ": ";
-            rescued.partitions().get(number).problems().forEach(problem -> restore.problems()
-                    .add(name + problem));
-            rescued.partitions().get(number).warnings().forEach(warning -> restore.warnings()
-                    .add(name + warning));
+            rescued.partitions()
+                    .get(number)
+                    .problems()
+                    .forEach(problem -> restore.problems().add(name + problem));
+            rescued.partitions()
+                    .get(number)
+                    .warnings()
+                    .forEach(warning -> restore.warnings().add(name + warning));
         }
         return rescued;
     }

@@ -50,8 +50,11 @@ public record OffsetQuery(long timestamp, Isolation isolation, int replicaId) {
     public static SortedMap<TopicPartition, ListOffsetsResponse.Partition> byPartition(
             Collection<ListOffsetsResponse> responses) {
         SortedMap<TopicPartition, ListOffsetsResponse.Partition> answers = new TreeMap<>();
-        responses.stream().flatMap(response -> response.topics().stream()).forEach(topic -> topic.partitions()
-                .forEach(answer -> answers.put(new TopicPartition(topic.name(), answer.partitionIndex()), answer)));
+        responses.stream()
+                .flatMap(response -> response.topics().stream())
+                .forEach(topic -> topic.partitions()
+                        .forEach(answer ->
+                                answers.put(new TopicPartition(topic.name(), answer.partitionIndex()), answer)));
         return answers;
     }
 }

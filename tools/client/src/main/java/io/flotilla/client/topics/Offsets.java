@@ -88,8 +88,9 @@ public final class Offsets {
         SortedMap<Integer, List<TopicPartition>> byLeader = directory.byLeader(partitions);
         BrokerSurvey<ListOffsetsResponse> survey = new OffsetQuery(timestamp, isolation).ask(client, byLeader);
         Collection<ListOffsetsResponse> responses = survey.orWarn("the offsets").values();
-        survey.failures().forEach((leader, failure) -> byLeader.getOrDefault(leader, List.of())
-                .forEach(partition -> failed.accept(partition, failure)));
+        survey.failures()
+                .forEach((leader, failure) -> byLeader.getOrDefault(leader, List.of())
+                        .forEach(partition -> failed.accept(partition, failure)));
         // Only a search by time may need the object store.
         return collect(responses, timestamp >= 0 ? directory : null, failed);
     }

@@ -129,12 +129,11 @@ final class KeyTally {
         }
         byte[] head = new byte[bytes.remaining()];
         bytes.get(0, head);
-        String hint =
-                switch (key.size()) {
-                    case Integer.BYTES -> bytes.getInt(0) + " as int32";
-                    case Long.BYTES -> bytes.getLong(0) + " as int64";
-                    default -> framed ? "probably schema " + bytes.getInt(1) : "";
-                };
+        String hint = switch (key.size()) {
+            case Integer.BYTES -> bytes.getInt(0) + " as int32";
+            case Long.BYTES -> bytes.getLong(0) + " as int64";
+            default -> framed ? "probably schema " + bytes.getInt(1) : "";
+        };
         return new Shown(clip("0x" + HexFormat.of().formatHex(head)), Encoding.HEX, hint);
     }
 

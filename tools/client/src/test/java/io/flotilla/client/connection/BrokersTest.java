@@ -108,9 +108,12 @@ class BrokersTest {
                 .name("orders")
                 .records(7)
                 .build();
-        one.on(ApiKey.DESCRIBE_EXPIRED, DescribeExpiredRequest.class, request -> DescribeExpiredResponse.builder()
-                .topics(List.of(expired))
-                .build());
+        one.on(
+                ApiKey.DESCRIBE_EXPIRED,
+                DescribeExpiredRequest.class,
+                request -> DescribeExpiredResponse.builder()
+                        .topics(List.of(expired))
+                        .build());
         one.on(
                 ApiKey.LIST_BLOCKED_QUEUES,
                 ListBlockedQueuesRequest.class,
@@ -145,10 +148,13 @@ class BrokersTest {
     void namesABrokerThatMetadataLeavesOutAndDoesNotAskIt() {
         up.remove(2);
         var registered = List.of(registered(1, one, false), registered(2, two, true));
-        one.on(ApiKey.DESCRIBE_CLUSTER, DescribeClusterRequest.class, request -> DescribeClusterResponse.builder()
-                .clusterId("test")
-                .brokers(registered)
-                .build());
+        one.on(
+                ApiKey.DESCRIBE_CLUSTER,
+                DescribeClusterRequest.class,
+                request -> DescribeClusterResponse.builder()
+                        .clusterId("test")
+                        .brokers(registered)
+                        .build());
         one.on(ApiKey.LIST_GROUPS, ListGroupsRequest.class, request -> NO_GROUPS);
         try (KafkaClient client = connect()) {
             assertThat(new Groups(client).list()).isEmpty();
@@ -160,9 +166,12 @@ class BrokersTest {
     @Test
     void aDenialFailsAPartialAnswer() {
         up.put(2, NOWHERE);
-        one.on(ApiKey.DESCRIBE_TRAFFIC, DescribeTrafficRequest.class, request -> DescribeTrafficResponse.builder()
-                .errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code())
-                .build());
+        one.on(
+                ApiKey.DESCRIBE_TRAFFIC,
+                DescribeTrafficRequest.class,
+                request -> DescribeTrafficResponse.builder()
+                        .errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code())
+                        .build());
         try (KafkaClient client = connect()) {
             assertThatThrownBy(() -> Traffic.read(client)).hasMessageContaining("not authorized");
         }

@@ -33,10 +33,13 @@ class SharePauseTest {
         List<String> progress = new ArrayList<>();
         try (FakeKafka kafka = withIdleShareGroup();
                 KafkaClient client = KafkaClient.connect(kafka.bootstrap(), 30_000)) {
-            kafka.on(ApiKey.DESCRIBE_GROUP_PAUSE, ApiMessage.class, request -> DescribeGroupPauseResponse.builder()
-                    .errorCode(errors.next().code())
-                    .paused(true)
-                    .build());
+            kafka.on(
+                    ApiKey.DESCRIBE_GROUP_PAUSE,
+                    ApiMessage.class,
+                    request -> DescribeGroupPauseResponse.builder()
+                            .errorCode(errors.next().code())
+                            .paused(true)
+                            .build());
             new GroupPause(client, "g").await(new GroupPause.Wait(Duration.ofMinutes(1), progress::add));
         }
         assertThat(progress).singleElement().asString().contains("broker 1 to learn of the pause");

@@ -83,12 +83,11 @@ class ClientProducerTest {
             Fault fault = faults.apply(requests.getAndIncrement());
             List<ProduceResponse.Partition> answers = new ArrayList<>();
             for (ProduceRequest.Partition data : request.topicData().get(0).partitionData()) {
-                ErrorCode error =
-                        switch (fault) {
-                            case NOT_LEADER, DROP_BEFORE_APPEND -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
-                            case INVALID -> ErrorCode.INVALID_RECORD;
-                            default -> logs.get(data.index()).append(new RecordBatch().wrap(data.records(), 0));
-                        };
+                ErrorCode error = switch (fault) {
+                    case NOT_LEADER, DROP_BEFORE_APPEND -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
+                    case INVALID -> ErrorCode.INVALID_RECORD;
+                    default -> logs.get(data.index()).append(new RecordBatch().wrap(data.records(), 0));
+                };
                 answers.add(ProduceResponse.Partition.builder()
                         .index(data.index())
                         .errorCode((fault == Fault.TIMEOUT_AFTER_APPEND ? ErrorCode.REQUEST_TIMED_OUT : error).code())
@@ -105,9 +104,11 @@ class ClientProducerTest {
     private void start(int acks, Compression compression) {
         kafka.topic("t", logs.size())
                 .on(ApiKey.PRODUCE, ProduceRequest.class, this::answer)
-                .on(ApiKey.INIT_PRODUCER_ID, InitProducerIdRequest.class, request -> InitProducerIdResponse.builder()
-                        .producerId(42)
-                        .build());
+                .on(
+                        ApiKey.INIT_PRODUCER_ID,
+                        InitProducerIdRequest.class,
+                        request ->
+                                InitProducerIdResponse.builder().producerId(42).build());
         client = KafkaClient.connect(kafka.bootstrap(), 20_000);
         producer = new Producer(client, "t", (short) acks, compression);
     }

@@ -54,11 +54,13 @@ public final class BrokerSettingsPages {
     private static Response settings(Visit visit) {
         int id = BrokerPages.id(visit);
         Part<List<BrokerConfigs.Setting>> settings = visit.may()
-                .loadWithCluster(Operation.DESCRIBE_CONFIGS, () -> new BrokerConfigs(visit.client())
-                        .describe(id).stream()
-                                .filter(setting -> matches(visit, setting.name()))
-                                .sorted(Comparator.comparing(BrokerConfigs.Setting::source))
-                                .toList());
+                .loadWithCluster(
+                        Operation.DESCRIBE_CONFIGS,
+                        () -> new BrokerConfigs(visit.client())
+                                .describe(id).stream()
+                                        .filter(setting -> matches(visit, setting.name()))
+                                        .sorted(Comparator.comparing(BrokerConfigs.Setting::source))
+                                        .toList());
         return visit.page("brokers/settings", new Settings(id, settings));
     }
 

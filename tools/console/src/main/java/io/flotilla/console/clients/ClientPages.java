@@ -67,25 +67,23 @@ public final class ClientPages {
     /** Takes the clients in the order of their ids. */
     private static List<Client> sorted(List<Client> clients, String sort) {
         boolean descending = sort.startsWith("-");
-        Comparator<Client> order =
-                switch (descending ? sort.substring(1) : sort) {
-                    case "user" -> Comparator.comparing(client -> client.names().user());
-                    case "address" ->
-                        Comparator.comparing(client -> client.names().address());
-                    case "software" -> Comparator.comparing(client -> software(client.names()));
-                    case "rack" ->
-                        Comparator.comparing((Client client) -> !hasRackProblem(client))
-                                .thenComparing(client -> client.racks().isEmpty())
-                                .thenComparing(ClientPages::racks);
-                    case "connections" -> Comparator.comparingInt(Client::connections);
-                    case "sent" ->
-                        Comparator.comparing(Client::sentBytesPerSecond, Comparator.nullsFirst(Long::compare))
-                                .thenComparingLong(Client::sentBytes);
-                    case "received" ->
-                        Comparator.comparing(Client::receivedBytesPerSecond, Comparator.nullsFirst(Long::compare))
-                                .thenComparingLong(Client::receivedBytes);
-                    default -> Comparator.comparing(client -> client.names().clientId(), String.CASE_INSENSITIVE_ORDER);
-                };
+        Comparator<Client> order = switch (descending ? sort.substring(1) : sort) {
+            case "user" -> Comparator.comparing(client -> client.names().user());
+            case "address" -> Comparator.comparing(client -> client.names().address());
+            case "software" -> Comparator.comparing(client -> software(client.names()));
+            case "rack" ->
+                Comparator.comparing((Client client) -> !hasRackProblem(client))
+                        .thenComparing(client -> client.racks().isEmpty())
+                        .thenComparing(ClientPages::racks);
+            case "connections" -> Comparator.comparingInt(Client::connections);
+            case "sent" ->
+                Comparator.comparing(Client::sentBytesPerSecond, Comparator.nullsFirst(Long::compare))
+                        .thenComparingLong(Client::sentBytes);
+            case "received" ->
+                Comparator.comparing(Client::receivedBytesPerSecond, Comparator.nullsFirst(Long::compare))
+                        .thenComparingLong(Client::receivedBytes);
+            default -> Comparator.comparing(client -> client.names().clientId(), String.CASE_INSENSITIVE_ORDER);
+        };
         return clients.stream().sorted(descending ? order.reversed() : order).toList();
     }
 

@@ -130,13 +130,12 @@ public final class GroupPages {
     /** Groups whose lag is unknown come last in both directions. */
     private static List<Listed> sorted(Visit visit, List<Listed> groups, Map<String, @Nullable Long> lags) {
         Function<Listed, @Nullable Long> lag = listed -> lags.get(listed.id());
-        Comparator<Listed> order =
-                switch (visit.text("sort")) {
-                    case "lag" -> Comparator.comparing(lag, Comparator.nullsLast(Comparator.naturalOrder()));
-                    case "-lag" -> Comparator.comparing(lag, Comparator.nullsLast(Comparator.reverseOrder()));
-                    case "-name" -> Comparator.comparing(Listed::id).reversed();
-                    default -> Comparator.comparing(Listed::id);
-                };
+        Comparator<Listed> order = switch (visit.text("sort")) {
+            case "lag" -> Comparator.comparing(lag, Comparator.nullsLast(Comparator.naturalOrder()));
+            case "-lag" -> Comparator.comparing(lag, Comparator.nullsLast(Comparator.reverseOrder()));
+            case "-name" -> Comparator.comparing(Listed::id).reversed();
+            default -> Comparator.comparing(Listed::id);
+        };
         return groups.stream().sorted(order).toList();
     }
 

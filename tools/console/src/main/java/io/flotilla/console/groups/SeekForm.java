@@ -106,8 +106,10 @@ public final class SeekForm {
 
     private static Seek plan(Visit visit, Group group, Position to) {
         List<TopicPartition> partitions = partitions(visit, group);
-        partitions.stream().map(TopicPartition::topic).distinct().forEach(topic -> visit.may()
-                .requireOnTopic(Operation.READ, topic));
+        partitions.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .forEach(topic -> visit.may().requireOnTopic(Operation.READ, topic));
         return Seek.plan(visit.client(), group, partitions, to);
     }
 

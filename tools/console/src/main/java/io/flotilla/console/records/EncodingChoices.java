@@ -47,12 +47,11 @@ public record EncodingChoices(
         if (encoder == null) {
             return List.of();
         }
-        String format =
-                switch (encoder.schema().type()) {
-                    case AVRO -> "Avro";
-                    case PROTOBUF -> "Protobuf";
-                    case JSON -> "JSON Schema";
-                };
+        String format = switch (encoder.schema().type()) {
+            case AVRO -> "Avro";
+            case PROTOBUF -> "Protobuf";
+            case JSON -> "JSON Schema";
+        };
         boolean several = encoder.schema().type() == SchemaType.PROTOBUF
                 && encoder.schema().names().size() > 1;
         List<Choice> choices = new ArrayList<>();

@@ -150,14 +150,12 @@ public final class RecordPages {
         RecordFile file = new RecordFile(
                 false, visit.text("topic"), ChosenDecoder.of(visit, decoder), new Columns(List.of(), false));
         Queries.Whole whole = Queries.whole(visit);
-        RecordFile.Text text =
-                switch (visit.text("part")) {
-                    case "key" -> file.key(whole.record());
-                    case "value" -> file.value(whole.record());
-                    case "record" ->
-                        new RecordFile.Text(file.line(whole.partition(), whole.record(), whole.outcome()), "text");
-                    default -> throw Refusal.badInput("'part' must be key, value or record.");
-                };
+        RecordFile.Text text = switch (visit.text("part")) {
+            case "key" -> file.key(whole.record());
+            case "value" -> file.value(whole.record());
+            case "record" -> new RecordFile.Text(file.line(whole.partition(), whole.record(), whole.outcome()), "text");
+            default -> throw Refusal.badInput("'part' must be key, value or record.");
+        };
         return Response.text(200, text.text()).with("x-encoding", text.encoding());
     }
 }

@@ -110,8 +110,11 @@ public final class TopicPage {
         List<GroupSummary> groups =
                 readers.isMissing() ? List.of() : readers.get().groups();
         Supplier<UsagePicture> draw = () -> UsagePicture.of(topic, TopicUsers.of(visit.client(), topic), groups);
-        return visit.may().loadWithTopic(Operation.DESCRIBE_CONFIGS, topic, () -> visit.memory()
-                .cached("users of " + topic, UsagePicture.class, READERS_MAX_AGE, draw));
+        return visit.may()
+                .loadWithTopic(
+                        Operation.DESCRIBE_CONFIGS,
+                        topic,
+                        () -> visit.memory().cached("users of " + topic, UsagePicture.class, READERS_MAX_AGE, draw));
     }
 
     private static Mirrors.@Nullable Origin mirror(Visit visit, TopicDetails topic) {

@@ -58,11 +58,14 @@ public final class TopicSettingsPage {
     private static Response show(Visit visit) {
         String topic = new Topics(visit.client()).describe(visit.text("topic")).name();
         Part<List<Row>> rows = visit.may()
-                .loadWithTopic(Operation.DESCRIBE_CONFIGS, topic, () -> new Configs(visit.client())
-                        .describe(Configs.Resource.TOPIC, topic).stream()
-                                .flatMap(TopicSettingsPage::row)
-                                .sorted(Comparator.comparing(row -> !row.own()))
-                                .toList());
+                .loadWithTopic(
+                        Operation.DESCRIBE_CONFIGS,
+                        topic,
+                        () -> new Configs(visit.client())
+                                .describe(Configs.Resource.TOPIC, topic).stream()
+                                        .flatMap(TopicSettingsPage::row)
+                                        .sorted(Comparator.comparing(row -> !row.own()))
+                                        .toList());
         return visit.page("topics/settings", new Model(topic, rows));
     }
 

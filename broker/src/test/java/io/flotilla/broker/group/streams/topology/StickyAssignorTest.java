@@ -218,9 +218,10 @@ class StickyAssignorTest {
         Map<TaskId, String> owners = new HashMap<>();
         List<String> copies = new ArrayList<>();
         next.forEach((member, assignment) -> {
-            assignment.active().forEach(task -> assertThat(owners.put(task, member))
-                    .as(where)
-                    .isNull());
+            assignment
+                    .active()
+                    .forEach(task ->
+                            assertThat(owners.put(task, member)).as(where).isNull());
             all(assignment).forEach(task -> copies.add(task + " in " + process(member)));
         });
         assertThat(owners)

@@ -81,8 +81,10 @@ public final class SavedListFuzzer {
     }
 
     private static SavedPartition newest(Folders folders) throws IOException {
-        return folders.newestList(FOLDER, (body, older) -> SavedPartition.readWithStableOffset(body)
-                        .after(older))
+        return folders.newestList(
+                        FOLDER,
+                        (body, older) ->
+                                SavedPartition.readWithStableOffset(body).after(older))
                 .orElseThrow();
     }
 

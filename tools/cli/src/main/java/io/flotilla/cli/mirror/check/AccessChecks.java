@@ -32,8 +32,11 @@ final class AccessChecks {
                                 "A link does not copy these SCRAM users.",
                                 "Move them, with their passwords, by `flotilla user import`.",
                                 user)));
-        source.read("quotas", Operation.DESCRIBE_CONFIGS.onCluster(), Source.CLUSTER, () -> new Quotas(source.client())
-                        .list(List.of(), false))
+        source.read(
+                        "quotas",
+                        Operation.DESCRIBE_CONFIGS.onCluster(),
+                        Source.CLUSTER,
+                        () -> new Quotas(source.client()).list(List.of(), false))
                 .ifPresent(quotas -> quotas.forEach(quota -> findings.add(
                         Level.WARNING,
                         "quota",

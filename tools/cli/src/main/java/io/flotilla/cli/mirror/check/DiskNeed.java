@@ -63,11 +63,13 @@ public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {
             // Before version 3, this is how Kafka denies the request.
             throw ClientException.of(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, "describing log directories", null);
         }
-        directories.stream().flatMap(directory -> directory.topics().stream()).forEach(topic -> topic.partitions()
-                .forEach(partition -> sizes.merge(
-                        new TopicPartition(topic.name(), partition.partitionIndex()),
-                        partition.partitionSize(),
-                        Math::max)));
+        directories.stream()
+                .flatMap(directory -> directory.topics().stream())
+                .forEach(topic -> topic.partitions()
+                        .forEach(partition -> sizes.merge(
+                                new TopicPartition(topic.name(), partition.partitionIndex()),
+                                partition.partitionSize(),
+                                Math::max)));
         directories.forEach(directory -> ClientException.check(directory.errorCode(), directory.logDir(), null));
         return sizes;
     }

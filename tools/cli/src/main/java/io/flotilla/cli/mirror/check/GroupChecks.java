@@ -110,9 +110,11 @@ final class GroupChecks {
     private void checkReturned(int broker, String group) {
         TopicDirectory directory = new TopicDirectory(source.cluster().topics());
         source
-                .read("groups", Operation.DESCRIBE.onGroup("*"), "broker " + broker, () -> new CommittedOffsets(
-                                source.client(), broker)
-                        .topics(List.of(group), directory))
+                .read(
+                        "groups",
+                        Operation.DESCRIBE.onGroup("*"),
+                        "broker " + broker,
+                        () -> new CommittedOffsets(source.client(), broker).topics(List.of(group), directory))
                 .stream()
                 .flatMap(topics -> topics.getOrDefault(group, Set.of()).stream())
                 .filter(selected.topics())

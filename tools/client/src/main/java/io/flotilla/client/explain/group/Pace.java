@@ -57,10 +57,11 @@ final class Pace {
         /** The first unread record ages by the part of each second's records that the reader does not read. */
         Stream<Long> overtakenInMs(Map<String, Long> retentionMs) {
             double aging = 1 - sum(Track::readRate) / sum(Track::writeRate);
-            return tracks.stream().flatMap(track -> Stream.ofNullable(
-                            retentionMs.get(track.partition().topic()))
-                    .filter(limitMs -> aging > 0)
-                    .map(limitMs -> (long) (Math.max(0, limitMs - track.ageMs()) / aging)));
+            return tracks.stream()
+                    .flatMap(track -> Stream.ofNullable(
+                                    retentionMs.get(track.partition().topic()))
+                            .filter(limitMs -> aging > 0)
+                            .map(limitMs -> (long) (Math.max(0, limitMs - track.ageMs()) / aging)));
         }
     }
 

@@ -202,15 +202,14 @@ final class KafkaAppender {
             partition.fail(ClientException.network("writing " + partition.id + " to Kafka: " + error.message()));
             return;
         }
-        String advice =
-                switch (error) {
-                    case CLUSTER_AUTHORIZATION_FAILED -> MARKERS_DENIED;
-                    case TOPIC_AUTHORIZATION_FAILED ->
-                        "allow this user WRITE on the topic there, and remove any denial for User:*";
-                    case MESSAGE_TOO_LARGE -> "raise the topic's max.message.bytes there";
-                    case INVALID_TIMESTAMP -> "raise the topic's message.timestamp.*.max.ms there";
-                    default -> Objects.requireNonNullElse(detail, error.message());
-                };
+        String advice = switch (error) {
+            case CLUSTER_AUTHORIZATION_FAILED -> MARKERS_DENIED;
+            case TOPIC_AUTHORIZATION_FAILED ->
+                "allow this user WRITE on the topic there, and remove any denial for User:*";
+            case MESSAGE_TOO_LARGE -> "raise the topic's max.message.bytes there";
+            case INVALID_TIMESTAMP -> "raise the topic's message.timestamp.*.max.ms there";
+            default -> Objects.requireNonNullElse(detail, error.message());
+        };
         partition.block("Kafka refused offset %d (%s): %s".formatted(partition.kafkaEnd(), error, advice));
     }
 }

@@ -254,11 +254,13 @@ class GroupExplainerTest {
 
     @TestFactory
     Stream<DynamicTest> rareCommitsGetNoCauseWheneverTheyCome() {
-        return LongStream.of(5, 30, 60).boxed().flatMap(interval -> LongStream.range(0, interval)
-                .mapToObj(phase -> healthy(
-                        "every " + interval + " s, at " + phase,
-                        scene().flowing("a", 100, 100, 50, 0, interval, phase)
-                                .flowing("b", 100, 100, 50, 0, interval, phase + 13))));
+        return LongStream.of(5, 30, 60)
+                .boxed()
+                .flatMap(interval -> LongStream.range(0, interval)
+                        .mapToObj(phase -> healthy(
+                                "every " + interval + " s, at " + phase,
+                                scene().flowing("a", 100, 100, 50, 0, interval, phase)
+                                        .flowing("b", 100, 100, 50, 0, interval, phase + 13))));
     }
 
     @Test
@@ -284,10 +286,13 @@ class GroupExplainerTest {
 
     @TestFactory
     Stream<DynamicTest> aSlowConsumerIsSlowWheneverItCommits() {
-        return LongStream.range(0, 50).boxed().flatMap(phase -> Stream.of(
-                        scene().flowing("a", 30, 10, 20_000, 600, 50, phase),
-                        scene().flowing("a", 15, 10, 9_000, 600, 50, phase).flowing("a", 15, 0, 9_000, 600, 50, phase))
-                .map(scene -> finds(Kind.SLOW, "reads 10 records a second, while 30 arrive", scene)));
+        return LongStream.range(0, 50)
+                .boxed()
+                .flatMap(phase -> Stream.of(
+                                scene().flowing("a", 30, 10, 20_000, 600, 50, phase),
+                                scene().flowing("a", 15, 10, 9_000, 600, 50, phase)
+                                        .flowing("a", 15, 0, 9_000, 600, 50, phase))
+                        .map(scene -> finds(Kind.SLOW, "reads 10 records a second, while 30 arrive", scene)));
     }
 
     @Test

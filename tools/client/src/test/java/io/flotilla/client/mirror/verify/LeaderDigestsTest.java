@@ -29,10 +29,13 @@ class LeaderDigestsTest {
 
     private static long skippedAfterRefusal(long mirrorStart) throws IOException {
         try (FakeKafka leader = new FakeKafka().topic("orders", 1)) {
-            leader.on(ApiKey.DIGEST_MIRROR, DigestMirrorRequest.class, request -> DigestMirrorResponse.builder()
-                    .errorCode((request.offset() < 0 ? ErrorCode.NONE : ErrorCode.OFFSET_OUT_OF_RANGE).code())
-                    .startOffset(request.source() ? 0 : mirrorStart)
-                    .build());
+            leader.on(
+                    ApiKey.DIGEST_MIRROR,
+                    DigestMirrorRequest.class,
+                    request -> DigestMirrorResponse.builder()
+                            .errorCode((request.offset() < 0 ? ErrorCode.NONE : ErrorCode.OFFSET_OUT_OF_RANGE).code())
+                            .startOffset(request.source() ? 0 : mirrorStart)
+                            .build());
             try (KafkaClient client = KafkaClient.connect(leader.bootstrap(), 30_000)) {
                 Side source = new LeaderDigests(client, "old", new TopicPartition("orders", 0)).side(true);
                 Cursor cursor = new Cursor(source, 0, END);

@@ -87,14 +87,16 @@ public final class EmbeddedKafkaCluster {
 
     public void createTopic(String topic, int partitions, int replicas, Map<String, String> settings) {
         NewTopic request = new NewTopic(topic, partitions, (short) replicas).configs(settings);
-        callIgnoring(TopicExistsException.class, admin -> admin.createTopics(List.of(request))
-                .all());
+        callIgnoring(
+                TopicExistsException.class,
+                admin -> admin.createTopics(List.of(request)).all());
     }
 
     public void deleteTopics(String... topics) {
         for (String topic : topics) {
-            callIgnoring(UnknownTopicOrPartitionException.class, admin -> admin.deleteTopics(List.of(topic))
-                    .all());
+            callIgnoring(
+                    UnknownTopicOrPartitionException.class,
+                    admin -> admin.deleteTopics(List.of(topic)).all());
         }
     }
 
