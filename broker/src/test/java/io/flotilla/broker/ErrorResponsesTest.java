@@ -72,9 +72,11 @@ class ErrorResponsesTest {
             broker.shutdown();
         }
 
-        assertThat(recorded.stringPropertyNames()).isNotEmpty().allSatisfy(api -> assertThat(observed.get(api))
-                .as(api)
-                .contains(recorded.getProperty(api).split(" ", -1)));
+        assertThat(recorded.stringPropertyNames())
+                .isNotEmpty()
+                .allSatisfy(api -> assertThat(observed.get(api))
+                        .as(api)
+                        .contains(recorded.getProperty(api).split(" ", -1)));
     }
 
     /** Returns each API's line of the recording, as words. */
@@ -131,16 +133,17 @@ class ErrorResponsesTest {
     private static Object sample(Class<?> message, Field field, int version) throws ReflectiveOperationException {
         Type type = field.type() instanceof Type.Array array ? array.element() : field.type();
         Object value;
-        if (type instanceof Type.Nested nested) {
-            value = sample(Class.forName(message.getName() + "$" + nested.javaName()), nested.struct(), version);
-        } else if (type == Type.Scalar.STRING) {
-            value = field.name();
-        } else if (type == Type.Scalar.INT32) {
-            value = 7;
-        } else if (type == Type.Scalar.INT16) {
-            value = (short) 1; // a produce with acks=0 gets no response
-        } else {
-            return null;
+        switch (type) {
+            case Type.Nested nested ->
+                value = sample(Class.forName(message.getName() + "$" + nested.javaName()), nested.struct(), version);
+            case Type.Scalar.STRING -> value = field.name();
+            case Type.Scalar.INT32 -> value = 7;
+            case Type.Scalar.INT16 ->
+                // a produce with acks=0 gets no response
+                value = (short) 1;
+            default -> {
+                return null;
+            }
         }
         return field.type() instanceof Type.Array ? List.of(value) : value;
     }

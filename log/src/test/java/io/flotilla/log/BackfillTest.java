@@ -119,7 +119,7 @@ class BackfillTest {
 
         for (int i = 0; i < 8; i++) {
             int reader = i;
-            var unused = consume(4L * reader + 1)
+            var _ = consume(4L * reader + 1)
                     .thenRun(() -> turns.add(reader))
                     .thenCompose(first -> consume(4L * reader + 2))
                     .thenRun(() -> turns.add(reader));

@@ -70,7 +70,7 @@ class FlotillaClusterTest {
         try (var producer = Clients.of(cluster).with("transactional.id", "id").producer()) {
             producer.initTransactions();
             producer.beginTransaction();
-            var unused = producer.send(Clients.record("committed"));
+            var _ = producer.send(Clients.record("committed"));
             producer.commitTransaction();
         }
         assertThat(Clients.of(cluster).with("group.protocol", "consumer").readAll())
@@ -156,8 +156,9 @@ class FlotillaClusterTest {
         }
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(directories).hasSize(3).allSatisfy(directory -> assertThat(Path.of(directory))
-                .doesNotExist());
+        assertThat(directories)
+                .hasSize(3)
+                .allSatisfy(directory -> assertThat(Path.of(directory)).doesNotExist());
         for (InetSocketAddress address : addresses(cluster)) {
             try (ServerSocket listener = new ServerSocket();
                     DatagramSocket reservation = new DatagramSocket(address)) {

@@ -73,12 +73,13 @@ final class Draw {
     /** Three seeds in seven load a coordinator or the controller. This draw comes last, so it changes nothing else in a plan. */
     private void replaceAHeavyOne() {
         int kind = random.nextInt(7);
-        if (kind == 1) {
-            drawn.set(0, new DeployingGroup("deploy-1", cheapAccess(), between(10, 30), between(1_000, 1_500), 40));
-        } else if (kind == 2) {
-            drawn.set(0, new ScrapedGroups("groups-1", access(), between(2_000, 4_000), between(12, 48)));
-        } else if (kind == 4) {
-            drawn.set(0, new Provisioning("acls-1", between(5, 30), between(40_000, 50_000), 500, between(20, 60)));
+        switch (kind) {
+            case 1 ->
+                drawn.set(0, new DeployingGroup("deploy-1", cheapAccess(), between(10, 30), between(1_000, 1_500), 40));
+            case 2 -> drawn.set(0, new ScrapedGroups("groups-1", access(), between(2_000, 4_000), between(12, 48)));
+            case 4 ->
+                drawn.set(0, new Provisioning("acls-1", between(5, 30), between(40_000, 50_000), 500, between(20, 60)));
+            default -> {}
         }
     }
 
@@ -108,12 +109,11 @@ final class Draw {
         int width = Math.min(16, Math.round((float) batches / clients / requests));
         String codec = oneOf(List.of("gzip", "gzip", "gzip", "zstd", "lz4", "snappy", "none"));
         // About 16 KB a batch, the producer's default.
-        int lines =
-                switch (codec) {
-                    case "gzip", "zstd" -> 600;
-                    case "none" -> 60;
-                    default -> 300;
-                };
+        int lines = switch (codec) {
+            case "gzip", "zstd" -> 600;
+            case "none" -> 60;
+            default -> 300;
+        };
         return new BacklogFleet(name("shippers"), access, between(30, 70), clients, requests, width, lines, codec);
     }
 

@@ -145,7 +145,7 @@ public final class MixedLoad {
         awaitPreferredLeaders();
         // Kafka names a leader before that broker has created the log.
         admin.listOffsets(partitions().keySet().stream()
-                        .collect(Collectors.toMap(partition -> partition, unused -> OffsetSpec.latest())))
+                        .collect(Collectors.toMap(partition -> partition, _ -> OffsetSpec.latest())))
                 .all()
                 .get();
     }

@@ -108,7 +108,7 @@ public final class QuietProcess implements AutoCloseable {
     /** Ctrl-C does not reach another session. */
     private static void endWithParent() {
         ProcessHandle.current().parent().ifPresent(parent -> {
-            var unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+            var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
     }
 }

@@ -87,7 +87,7 @@ final class Series {
         play.outcome().ifPresent(outcome -> {
             print(outcome);
             longestWaits
-                    .computeIfAbsent(system, unused -> new ArrayList<>())
+                    .computeIfAbsent(system, _ -> new ArrayList<>())
                     .add(outcome.acknowledgements().longestMs());
         });
         out.flush();

@@ -4,8 +4,6 @@ import io.flotilla.broker.authn.SaslStep.Failure;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.wire.sasl.KerberosException;
 import java.nio.ByteBuffer;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +47,7 @@ final class KerberosExchange implements SaslExchange {
 
     private SaslStep accept(TicketHeader ticket, byte[] token) {
         try {
-            return Subject.doAs(service.newSubject(), (PrivilegedExceptionAction<SaslStep>) () -> {
+            return Subject.callAs(service.newSubject(), () -> {
                 // Without a host name, the JDK takes the subject's principal and asks no DNS server.
                 SaslServer created = Sasl.createSaslServer(
                         SaslProperties.GSSAPI, service.name(), null, Map.of(), KerberosExchange::authorize);
@@ -57,8 +55,8 @@ final class KerberosExchange implements SaslExchange {
                 server = created;
                 return challenge;
             });
-        } catch (PrivilegedActionException | RuntimeException e) {
-            // The JDK's parsers throw unchecked exceptions for some malformed tickets.
+        } catch (RuntimeException e) {
+            // This wraps whatever the JDK's parsers throw for a malformed ticket.
             return switch (KerberosException.code(e)) {
                 // Two logins of one principal in the same microsecond look like a replay.
                 case KerberosException.REPLAY -> new SaslStep.Unavailable("its Kerberos token looks like a replay");

@@ -65,7 +65,7 @@ public final class RequestLogins {
         Object credentials = users.get().map(known -> known.credentials(user));
         Check fresh = new Check(credentials, new CompletableFuture<>());
         Check check = checks.asMap()
-                .merge(key, fresh, (known, unused) -> known.credentials().equals(credentials) ? known : fresh);
+                .merge(key, fresh, (known, _) -> known.credentials().equals(credentials) ? known : fresh);
         if (check.equals(fresh)) {
             CompletableFuture<SaslStep> step =
                     completedFuture(SaslStep.Failure.of(user, "the listener takes no passwords"));

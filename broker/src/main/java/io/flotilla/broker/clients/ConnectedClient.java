@@ -51,12 +51,12 @@ public final class ConnectedClient {
         version = ClientNames.clip(release);
     }
 
-    /** Sets what counts the connection's produces and fetches from now on. */
     /** Empty if the client did not say. */
     public String software() {
         return software;
     }
 
+    /** Sets what counts the connection's produces and fetches from now on. */
     public void setUsage(ConnectionUsage current) {
         usage = current;
     }

@@ -34,19 +34,14 @@ final class Gatherings {
 
     /** The groups or transactions that a request describes. */
     private static List<?> subjects(ApiMessage request) {
-        if (request instanceof OffsetFetchRequest offsets) {
-            return offsets.groups();
-        } else if (request instanceof DescribeGroupsRequest classic) {
-            return classic.groups();
-        } else if (request instanceof ConsumerGroupDescribeRequest consumers) {
-            return consumers.groupIds();
-        } else if (request instanceof ShareGroupDescribeRequest queues) {
-            return queues.groupIds();
-        } else if (request instanceof StreamsGroupDescribeRequest streams) {
-            return streams.groupIds();
-        } else if (request instanceof DescribeTransactionsRequest transactions) {
-            return transactions.transactionalIds();
-        }
-        return List.of();
+        return switch (request) {
+            case OffsetFetchRequest offsets -> offsets.groups();
+            case DescribeGroupsRequest classic -> classic.groups();
+            case ConsumerGroupDescribeRequest consumers -> consumers.groupIds();
+            case ShareGroupDescribeRequest queues -> queues.groupIds();
+            case StreamsGroupDescribeRequest streams -> streams.groupIds();
+            case DescribeTransactionsRequest transactions -> transactions.transactionalIds();
+            default -> List.of();
+        };
     }
 }

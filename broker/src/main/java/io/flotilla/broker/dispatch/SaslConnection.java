@@ -179,28 +179,30 @@ final class SaslConnection implements ConnectionHandler {
     }
 
     private void answer(SaslStep step, @Nullable RequestHeader header) {
-        if (step instanceof SaslStep.Challenge challenge) {
-            sendToken(challenge.token(), 0, header);
-            resume(header == null ? Expecting.BARE_TOKEN : Expecting.TOKEN);
-        } else if (step instanceof SaslStep.Success success) {
-            requests.setPrincipal(Principal.user(success.user()));
-            requests.setGroups(success.groups());
-            connection.authenticated();
-            String last = success.token();
-            // After a bare token, a client that expects no last token would take an empty one for a response.
-            if (last != null || header != null) {
-                sendToken(UTF_8.encode(last == null ? "" : last), success.lifetimeMs(), header);
+        switch (step) {
+            case SaslStep.Challenge challenge -> {
+                sendToken(challenge.token(), 0, header);
+                resume(header == null ? Expecting.BARE_TOKEN : Expecting.TOKEN);
             }
-            resume(Expecting.REQUEST);
-        } else if (step instanceof SaslStep.Failure failure) {
-            fail(
-                    SaslAuthenticateResponse.builder()
-                            .errorCode(ErrorCode.SASL_AUTHENTICATION_FAILED.code())
-                            .errorMessage(failure.message())
-                            .build(),
-                    header);
-        } else {
-            connection.close();
+            case SaslStep.Success success -> {
+                requests.setPrincipal(Principal.user(success.user()));
+                requests.setGroups(success.groups());
+                connection.authenticated();
+                String last = success.token();
+                // After a bare token, a client that expects no last token would take an empty one for a response.
+                if (last != null || header != null) {
+                    sendToken(UTF_8.encode(last == null ? "" : last), success.lifetimeMs(), header);
+                }
+                resume(Expecting.REQUEST);
+            }
+            case SaslStep.Failure failure ->
+                fail(
+                        SaslAuthenticateResponse.builder()
+                                .errorCode(ErrorCode.SASL_AUTHENTICATION_FAILED.code())
+                                .errorMessage(failure.message())
+                                .build(),
+                        header);
+            case SaslStep.Unavailable _ -> connection.close();
         }
     }
 

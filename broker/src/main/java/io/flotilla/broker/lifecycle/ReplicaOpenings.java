@@ -85,7 +85,7 @@ final class ReplicaOpenings {
             obstacles.put(id, obstacle, null);
             return;
         }
-        var unused = open(id, logId, joining(id, now));
+        var _ = open(id, logId, joining(id, now));
     }
 
     private Joining joining(PartitionId id, Wanted now) {
@@ -151,8 +151,9 @@ final class ReplicaOpenings {
             // Before any producer can find it.
             replica.assignMirror(known.mirror());
             if (known.topic().hasPartition(id.partition())) {
-                replica.loop().execute(() -> replica.group()
-                        .learnRecovery(known.assignment(id).recoveryTerm()));
+                replica.loop()
+                        .execute(() -> replica.group()
+                                .learnRecovery(known.assignment(id).recoveryTerm()));
             }
         }
         slots.open().put(id, replica);
@@ -172,7 +173,7 @@ final class ReplicaOpenings {
             // No broker does without it for a while.
             replica.directory().fail("the cluster metadata cannot be written", new IOException(why.message()));
         } else if (isWanted(id)) {
-            var unused = whileClosed(replica, () -> CompletableFuture.completedFuture(null));
+            var _ = whileClosed(replica, () -> CompletableFuture.completedFuture(null));
         }
     }
 
@@ -204,7 +205,7 @@ final class ReplicaOpenings {
         slots.vacate(id, slot, Replica::close, () -> {});
         CompletableFuture<Replica> opened = open(id, slot.logId(), joining);
         if (isMetadata) {
-            var unused = opened.thenAccept(metadataOpening::begun);
+            var _ = opened.thenAccept(metadataOpening::begun);
         }
         return opened;
     }
@@ -232,7 +233,7 @@ final class ReplicaOpenings {
         });
         boolean internal = now.topic().internal();
         RaftGroup.Options options = new RaftGroup.Options(internal, false, FirstElection.AS_ALWAYS);
-        var unused = open(id, logId, new Joining(new JoiningTerms(Configuration.NONE, false, options), now.config()));
+        var _ = open(id, logId, new Joining(new JoiningTerms(Configuration.NONE, false, options), now.config()));
     }
 
     /** See {@link Replicas#whileClosed}. */

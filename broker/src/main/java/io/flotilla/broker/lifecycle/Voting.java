@@ -110,16 +110,13 @@ final class Voting {
     record Opened(VoteVerdict verdict, boolean isAlone, Configuration members) implements Facts {}
 
     static Decision decide(int nodeId, Facts facts) {
-        if (facts instanceof NoLog noLog) {
-            return withoutLog(nodeId, noLog);
-        } else if (facts instanceof Returned returned) {
-            return afterReturn(nodeId, returned);
-        } else if (facts instanceof RolledBack rolledBack) {
-            return afterRollback(rolledBack);
-        } else if (facts instanceof RolledBackMetadata metadata) {
-            return afterRollback(nodeId, metadata);
-        }
-        return whenOpen(nodeId, (Opened) facts);
+        return switch (facts) {
+            case NoLog noLog -> withoutLog(nodeId, noLog);
+            case Returned returned -> afterReturn(nodeId, returned);
+            case RolledBack rolledBack -> afterRollback(rolledBack);
+            case RolledBackMetadata metadata -> afterRollback(nodeId, metadata);
+            case Opened opened -> whenOpen(nodeId, opened);
+        };
     }
 
     private static Decision withoutLog(int nodeId, NoLog facts) {

@@ -130,30 +130,29 @@ public record MetadataSize(TreePMap<Kind, Long> byKind) {
 
     /** Returns the size after a record that the state has not applied yet, without {@link Kind#UPKEEP}. */
     MetadataSize after(MetadataState state, Message message) {
-        if (message instanceof ClusterConfigRecord config) {
-            ConfigResource resource = new ConfigResource(config.resourceType(), config.resourceName());
-            String before = state.configs(resource).get(config.name());
-            return plus(
-                    Kind.ofSettings(resource.type()),
-                    ofSetting(resource, config.name(), config.value()) - ofSetting(resource, config.name(), before));
-        } else if (message instanceof ClusterAclRecord acl) {
-            return plus(Kind.ACLS, growth(state, acl));
-        } else if (message instanceof ClusterQuotaRecord quota) {
-            return plus(Kind.QUOTAS, growth(state, quota));
-        } else if (message instanceof ClusterScramCredentialRecord credential) {
-            return plus(Kind.USERS, growth(state, credential));
-        } else if (message instanceof ClusterScramRemovalRecord removal) {
-            return plus(Kind.USERS, -ofCredential(state, removal.name(), removal.mechanism()));
-        } else if (message instanceof ClusterTopicRecord topic) {
-            return plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
-        } else if (message instanceof ClusterTopicStateRecord topic) {
-            return plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
-        } else if (message instanceof ClusterPartitionsRecord added) {
-            return plus(Kind.TOPICS, (long) PARTITION * added.partitions().size());
-        } else if (message instanceof ClusterTopicRemovalRecord removal) {
-            return without(state.topicsById.get(removal.topicId()));
-        }
-        return this;
+        return switch (message) {
+            case ClusterConfigRecord config -> {
+                ConfigResource resource = new ConfigResource(config.resourceType(), config.resourceName());
+                String before = state.configs(resource).get(config.name());
+                yield plus(
+                        Kind.ofSettings(resource.type()),
+                        ofSetting(resource, config.name(), config.value())
+                                - ofSetting(resource, config.name(), before));
+            }
+            case ClusterAclRecord acl -> plus(Kind.ACLS, growth(state, acl));
+            case ClusterQuotaRecord quota -> plus(Kind.QUOTAS, growth(state, quota));
+            case ClusterScramCredentialRecord credential -> plus(Kind.USERS, growth(state, credential));
+            case ClusterScramRemovalRecord removal ->
+                plus(Kind.USERS, -ofCredential(state, removal.name(), removal.mechanism()));
+            case ClusterTopicRecord topic ->
+                plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
+            case ClusterTopicStateRecord topic ->
+                plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
+            case ClusterPartitionsRecord added ->
+                plus(Kind.TOPICS, (long) PARTITION * added.partitions().size());
+            case ClusterTopicRemovalRecord removal -> without(state.topicsById.get(removal.topicId()));
+            default -> this;
+        };
     }
 
     /** Adds {@link Kind#UPKEEP}, which follows from the sizes of the state's collections. */

@@ -31,7 +31,7 @@ final class WaitingConnection implements ConnectionHandler {
     @Override
     public void opened(Connection connection) {
         handler.opened(connection);
-        var unused = turn.thenRun(() -> connection.loop().execute(() -> admit(connection)));
+        var _ = turn.thenRun(() -> connection.loop().execute(() -> admit(connection)));
     }
 
     @Override

@@ -58,35 +58,36 @@ final class CommittedRead {
     }
 
     private CompletableFuture<CommittedRecords> take(ReadResult result) {
-        if (result instanceof ReadResult.Batches batches) {
-            if (!batches.bytes().isReadable()) {
-                batches.bytes().release();
-                // The read passed only what compaction has emptied.
-                return nothingUpTo(
-                        Math.max(from, Math.min(stableEnd, replica.offsets().offsetAfter(batches.lastIndex()))));
+        return switch (result) {
+            case ReadResult.Batches batches -> {
+                if (!batches.bytes().isReadable()) {
+                    batches.bytes().release();
+                    // The read passed only what compaction has emptied.
+                    yield nothingUpTo(
+                            Math.max(from, Math.min(stableEnd, replica.offsets().offsetAfter(batches.lastIndex()))));
+                }
+                long pauseMs =
+                        replica.directory().background().record(batches.bytes().readableBytes());
+                yield copy(batches.bytes(), batches.aborted())
+                        .thenCombine(pause(pauseMs), (records, paused) -> records);
             }
-            long pauseMs =
-                    replica.directory().background().record(batches.bytes().readableBytes());
-            return copy(batches.bytes(), batches.aborted()).thenCombine(pause(pauseMs), (records, paused) -> records);
-        } else if (result instanceof ReadResult.Tiered tiered) {
-            return copy(tiered.bytes(), tiered.aborted());
-        } else if (result instanceof ReadResult.Downloading downloading) {
-            return downloading
-                    .done()
-                    .exceptionally(failure -> {
-                        throw unreadable("the object store of tiered storage failed");
-                    })
-                    .thenCompose(done -> start(replica, blocking, needed, maxBytes));
-        } else if (result instanceof ReadResult.OutOfRange && replica.logStartOffset() > from) {
-            return start(replica, blocking, needed, maxBytes);
-        } else if (result instanceof ReadResult.Damaged damaged) {
-            replica.damaged(damaged.damage());
-            throw unreadable("a corrupt batch awaits repair");
-        }
-        throw unreadable(
-                result instanceof ReadResult.StoreUnavailable
-                        ? "the object store of tiered storage is unavailable"
-                        : "its log is unavailable");
+            case ReadResult.Tiered tiered -> copy(tiered.bytes(), tiered.aborted());
+            case ReadResult.Downloading downloading ->
+                downloading
+                        .done()
+                        .exceptionally(failure -> {
+                            throw unreadable("the object store of tiered storage failed");
+                        })
+                        .thenCompose(done -> start(replica, blocking, needed, maxBytes));
+            case ReadResult.OutOfRange _
+            when replica.logStartOffset() > from -> start(replica, blocking, needed, maxBytes);
+            case ReadResult.Damaged damaged -> {
+                replica.damaged(damaged.damage());
+                throw unreadable("a corrupt batch awaits repair");
+            }
+            case ReadResult.StoreUnavailable _ -> throw unreadable("the object store of tiered storage is unavailable");
+            default -> throw unreadable("its log is unavailable");
+        };
     }
 
     private ApiException unreadable(String why) {

@@ -42,7 +42,7 @@ class BackpressureTest extends DispatcherFixture {
             assertThat(open).hasSizeLessThanOrEqualTo(limits.maxRequests());
             if (!open.isEmpty() && random.nextBoolean()) {
                 produces.answer(
-                        open.remove(random.nextInt(open.size())),
+                        open.remove(/* index */ random.nextInt(open.size())),
                         ProduceResponse.builder().build());
                 answered++;
                 loop.run();

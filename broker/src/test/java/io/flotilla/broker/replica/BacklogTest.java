@@ -203,8 +203,9 @@ class BacklogTest {
         holdDisks();
         List<CompletableFuture<ProduceResult>> answers = new ArrayList<>(sendMany(replica, 2 * FULL, KIBIBYTE));
         CompletableFuture<ProduceResult> last = new CompletableFuture<>();
-        var unused = answers.get(0).thenRun(() -> replica.writes()
-                .produce(Batches.of("last"), Acks.MAJORITY, Replica.NO_DEADLINE, last::complete));
+        var _ = answers.get(0)
+                .thenRun(() -> replica.writes()
+                        .produce(Batches.of("last"), Acks.MAJORITY, Replica.NO_DEADLINE, last::complete));
         answers.add(last);
 
         cluster.broker(leader).releaseDisk();

@@ -101,7 +101,7 @@ class MutualRepairTest extends RecoveryFixture {
         int deposed = cluster.awaitLeader();
         int fork = segment(deposed).length;
         cluster.cutOff(deposed);
-        var unused = cluster.send(deposed, Batches.of("lost"));
+        var _ = cluster.send(deposed, Batches.of("lost"));
         int leader = cluster.awaitLeaderOtherThan(deposed);
         records.add(cluster.produce(leader, Batches.of("kept")).baseOffset() + ":kept");
         assertThat(segment(deposed)).hasSizeGreaterThan(fork);

@@ -29,7 +29,7 @@ class TransactionVerifierTest extends CoordinatorFixture {
 
         TransactionVerifier verifier = newVerifier();
         var writer = new TransactionVerifier.Writer(ID, producer, false);
-        CompletableFuture<ErrorCode> unused = verifier.verify(writer, A, guard(termInA));
+        var _ = verifier.verify(writer, A, guard(termInA));
         CompletableFuture<ErrorCode> answer = verifier.verify(writer, B, guard(termInB));
         loop.run();
         assertThat(answer).isCompletedWithValue(expected);

@@ -231,7 +231,7 @@ final class ExportTest {
         cluster.createTopic("history", Map.of("retention.ms", "-1"));
         try (var producer = cluster.producer(Map.of("linger.ms", 10_000))) {
             for (int day = 0; day < 450; day++) {
-                var unused = producer.send(new ProducerRecord<>("history", 0, DAYS.toMillis(day), "key", "value"));
+                var _ = producer.send(new ProducerRecord<>("history", 0, DAYS.toMillis(day), "key", "value"));
             }
         }
         cluster.set("history", "iceberg.mode", "raw");

@@ -37,7 +37,7 @@ final class ConsumeSearchTest {
             producer.initTransactions();
             for (String value : new String[] {"a", "b", "aborted", "c", "aborted", "open"}) {
                 producer.beginTransaction();
-                var unused = producer.send(new ProducerRecord<>("last-txn", value));
+                var _ = producer.send(new ProducerRecord<>("last-txn", value));
                 producer.flush();
                 if (value.equals("aborted")) {
                     producer.abortTransaction();

@@ -371,7 +371,7 @@ final class GroupExplainTest {
             var producer = clients.producer(Map.of());
             Runnable step = () -> {
                 for (int number = 0; number < count; number++) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>(name, partition.applyAsInt(number), null, "x".repeat(50)));
                 }
                 work(250);

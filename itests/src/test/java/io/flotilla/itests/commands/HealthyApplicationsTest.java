@@ -118,7 +118,7 @@ final class HealthyApplicationsTest {
         try (var producer = clients.producer(Map.of())) {
             while (runsAfter(POLL)) {
                 for (int i = 0; i < 20; i++) {
-                    var unused = producer.send(new ProducerRecord<>(topic, i == 0 ? 0 : 1, null, "event"));
+                    var _ = producer.send(new ProducerRecord<>(topic, i == 0 ? 0 : 1, null, "event"));
                 }
             }
         }

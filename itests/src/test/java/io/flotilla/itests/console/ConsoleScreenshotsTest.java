@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import no.nav.security.mock.oauth2.MockOAuth2Server;
 import no.nav.security.mock.oauth2.OAuth2Config;
 import org.apache.kafka.clients.admin.Admin;
@@ -413,7 +412,7 @@ class ConsoleScreenshotsTest {
                 long updates = liveUpdates() + 1;
                 Await.until("the charts have another point", () -> {
                     for (int i = 0; i < 20; i++) {
-                        Future<?> unused = traffic.send(new ProducerRecord<>("orders", "order-" + i, "x".repeat(500)));
+                        var _ = traffic.send(new ProducerRecord<>("orders", "order-" + i, "x".repeat(500)));
                     }
                     traffic.flush();
                     return liveUpdates() >= updates;

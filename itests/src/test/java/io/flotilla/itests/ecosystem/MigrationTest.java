@@ -111,7 +111,7 @@ final class MigrationTest {
             for (int i = 0; i < BATCH; i++) {
                 var record = new ProducerRecord<>(TOPIC, i % PARTITIONS, "key" + i, prefix + i);
                 record.headers().add("origin", prefix.getBytes(UTF_8));
-                var unused = producer.send(record); // The commit reports failures.
+                var _ = producer.send(record); // The commit reports failures.
             }
             producer.commitTransaction();
         }

@@ -83,11 +83,12 @@ final class ConsumerProtocolTest {
     private static void shareAndRead(
             Clients clients, String topic, String prefix, List<PollingMember> live, List<PollingMember> all)
             throws Exception {
-        Await.until("the members have equal shares", () -> live.stream()
-                .allMatch(member -> member.assignment().size() == PARTITIONS / live.size()));
+        Await.until(
+                "the members have equal shares",
+                () -> live.stream().allMatch(member -> member.assignment().size() == PARTITIONS / live.size()));
         try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
             for (int i = 0; i < RECORDS; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, prefix + i));
+                var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, prefix + i));
             }
         }
         Await.until("all records are read", () -> values(all).containsAll(List.of(Clients.numbered(prefix, RECORDS))));

@@ -107,7 +107,7 @@ public final class SecuredCluster implements AutoCloseable {
         public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
             return context.getRoot()
                     .getStore(NAMESPACE)
-                    .getOrComputeIfAbsent("cluster", key -> new SecuredCluster("secured", 3, Map.of()));
+                    .computeIfAbsent("cluster", key -> new SecuredCluster("secured", 3, Map.of()));
         }
 
         @Override

@@ -40,7 +40,7 @@ public final class TransactionLoad implements AutoCloseable {
         String[] values = Clients.numbered(number + "/", partitions);
         producer.beginTransaction();
         for (int partition = 0; partition < partitions; partition++) {
-            var unused = producer.send(new ProducerRecord<>(topic, partition, null, values[partition]));
+            var _ = producer.send(new ProducerRecord<>(topic, partition, null, values[partition]));
         }
         producer.flush();
         if (number % 3 == 1) {

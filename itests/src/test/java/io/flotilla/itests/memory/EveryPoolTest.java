@@ -57,19 +57,19 @@ class EveryPoolTest {
     void noBrokerExits(int heapMib) throws Exception {
         try (FloodedCluster started = new FloodedCluster(heapMib)) {
             cluster = started;
-            step("the start", unused -> prepare());
+            step("the start", _ -> prepare());
             for (Flood flood : Flood.values()) {
                 if (!SKIP.contains(flood.name())) {
-                    step(flood.name(), unused -> fill(flood));
+                    step(flood.name(), _ -> fill(flood));
                 }
                 if (flood == Flood.LONG_IDS) {
                     Await.untilAsserted(() -> stored = count());
                 }
             }
             cluster.disconnect();
-            step("reading", unused -> readEverything());
-            step("a stop", unused -> stopOneBroker());
-            step("a restart of all", unused -> restartAll());
+            step("reading", _ -> readEverything());
+            step("a stop", _ -> stopOneBroker());
+            step("a restart of all", _ -> restartAll());
         }
     }
 
@@ -84,17 +84,21 @@ class EveryPoolTest {
             client.retrying(() -> client.coordinator("any"));
             client.retrying(() -> client.transactionCoordinator("any"));
         }
-        Await.until("the coordinators have even leaders", () -> Stream.of(
-                        TopicNames.CONSUMER_OFFSETS, TopicNames.TRANSACTION_STATE)
-                .allMatch(cluster::hasEvenLeaders));
+        Await.until(
+                "the coordinators have even leaders",
+                () -> Stream.of(TopicNames.CONSUMER_OFFSETS, TopicNames.TRANSACTION_STATE)
+                        .allMatch(cluster::hasEvenLeaders));
     }
 
     private void fill(Flood flood) throws Exception {
         flood.action.run(cluster);
         for (Pool pool : REFUSING) {
             if (Flood.filling(pool).orElseThrow() == flood) {
-                Await.until(pool.label() + " has reached its limit", () -> BROKERS.stream()
-                        .anyMatch(broker -> cluster.pools(broker).get(pool).hasRefused()));
+                Await.until(
+                        pool.label() + " has reached its limit",
+                        () -> BROKERS.stream()
+                                .anyMatch(broker ->
+                                        cluster.pools(broker).get(pool).hasRefused()));
             }
         }
     }

@@ -109,7 +109,7 @@ final class KafkaShop {
                 for (int key = value.equals("kept") ? 1 : 0; key < KEYS; key++) {
                     var record = new ProducerRecord<>(ARCHIVE, "key" + key, value);
                     record.headers().add("version", value.getBytes(UTF_8));
-                    var unused = producer.send(record);
+                    var _ = producer.send(record);
                 }
                 producer.flush();
                 if (value.equals("aborted")) {

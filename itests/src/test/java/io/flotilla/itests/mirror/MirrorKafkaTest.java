@@ -148,7 +148,7 @@ final class MirrorKafkaTest {
 
     @AfterAll
     void stop() throws IOException {
-        try (SecuredKafka unused = kafka;
+        try (var _ = kafka;
                 SecuredCluster started = flotilla) {
             if (started != null) {
                 started.brokers().assertLogsClean();
@@ -397,7 +397,7 @@ final class MirrorKafkaTest {
 
     private static void writeTransactions(Clients clients) {
         int before = clients.consumeAll(LEDGER).size();
-        try (TransactionLoad unused = new TransactionLoad(clients, LEDGER, PARTITIONS)) {
+        try (var _ = new TransactionLoad(clients, LEDGER, PARTITIONS)) {
             Await.until("more transactions", () -> clients.consumeAll(LEDGER).size() > before + 3 * PARTITIONS);
         }
     }

@@ -52,7 +52,7 @@ final class MirrorOldKafkaTest {
             new KafkaShop(source, 1, false).create();
             get(there.alterConsumerGroupOffsets("billing", OFFSETS).all());
 
-            try (TransactionLoad unused = new TransactionLoad(source, LEDGER, KafkaShop.PARTITIONS)) {
+            try (var _ = new TransactionLoad(source, LEDGER, KafkaShop.PARTITIONS)) {
                 cli.out("mirror create old --topics shop.* --groups .*");
                 Await.until(
                         "transactions arrive", () -> target.consumeAll(LEDGER).size() > 10);

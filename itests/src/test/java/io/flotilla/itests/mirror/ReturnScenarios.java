@@ -181,7 +181,7 @@ abstract class ReturnScenarios {
                 for (int n = 0; n < partitions * records; n++) {
                     var record = new ProducerRecord<>(topic, n % partitions, "key" + n, "value" + i);
                     record.headers().add("number", new byte[] {(byte) n});
-                    var unused = producer.send(record);
+                    var _ = producer.send(record);
                 }
                 producer.flush();
                 if (i % 3 == 0) {

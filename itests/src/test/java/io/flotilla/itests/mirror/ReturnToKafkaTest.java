@@ -181,8 +181,7 @@ final class ReturnToKafkaTest extends ReturnScenarios {
         try (KafkaProducer<String, String> producer = target.producer(Map.of())) {
             producer.send(new ProducerRecord<>(deleted.topic(), "k0", null)).get();
             for (int i = 0; i < 1_000; i++) {
-                var unused =
-                        producer.send(new ProducerRecord<>(thinned.topic(), i % 100 == 0 ? "kept" + i : "often", "v"));
+                var _ = producer.send(new ProducerRecord<>(thinned.topic(), i % 100 == 0 ? "kept" + i : "often", "v"));
             }
             for (String topic : List.of(thinned.topic(), deleted.topic())) {
                 cli.out(

@@ -55,7 +55,7 @@ final class GiantRecordsTest {
     private static int consolePort;
 
     /** What makes a batch large. */
-    private enum Giant {
+    enum Giant {
         KEY,
         VALUE,
         HEADER_NAME,
@@ -67,13 +67,12 @@ final class GiantRecordsTest {
         ByteBuf batch() {
             ByteBuf one = Unpooled.wrappedBuffer(new byte[1]);
             ByteBuf zeros = Unpooled.wrappedBuffer(new byte[GIANT_BYTES]);
-            List<RecordHeader> headers =
-                    switch (this) {
-                        case KEY, VALUE, RECORDS -> List.of();
-                        case HEADER_NAME -> List.of(RecordHeader.of("n".repeat(GIANT_BYTES), ""));
-                        case HEADER_VALUE -> List.of(new RecordHeader("n", zeros));
-                        case HEADERS -> Collections.nCopies(8_000_000, RecordHeader.of("n", ""));
-                    };
+            List<RecordHeader> headers = switch (this) {
+                case KEY, VALUE, RECORDS -> List.of();
+                case HEADER_NAME -> List.of(RecordHeader.of("n".repeat(GIANT_BYTES), ""));
+                case HEADER_VALUE -> List.of(new RecordHeader("n", zeros));
+                case HEADERS -> Collections.nCopies(8_000_000, RecordHeader.of("n", ""));
+            };
             try (var builder = new RecordBatchBuilder(new UnpooledByteBufAllocator(false, true))) {
                 builder.compression(Compression.GZIP).append(NOW, "old", "value");
                 for (int i = 0; i < count(); i++) {
@@ -151,17 +150,20 @@ final class GiantRecordsTest {
         }
 
         assertThat(Clients.values(clients.consume("dlq." + topic, 2))).containsExactly("value", "value");
-        Await.until("the group reports the giant", () -> new Cli(clients)
-                .out("group describe " + topic)
-                .contains("cannot write the dead letter of offset 1"));
+        Await.until(
+                "the group reports the giant",
+                () -> new Cli(clients)
+                        .out("group describe " + topic)
+                        .contains("cannot write the dead letter of offset 1"));
     }
 
     @Test
     void theConsoleNamesAForgedLetterThatItCannotHold() throws Exception {
         try (var worker = queue("forged").join()) {
             clients.produce(new TopicPartition("forged", 0), "job");
-            Await.until("the group exists", () -> !worker.poll(Duration.ofMillis(100))
-                    .isEmpty());
+            Await.until(
+                    "the group exists",
+                    () -> !worker.poll(Duration.ofMillis(100)).isEmpty());
         }
         produce("dlq.forged", Giant.HEADERS.batch());
 
@@ -216,10 +218,12 @@ final class GiantRecordsTest {
                         .setTopicData(topics),
                 (short) 9);
         try (RawConnection connection = new RawConnection(broker.port(1))) {
-            Await.until("the broker has stored the batch", () -> connection
-                    .call(request, ProduceResponse.class)
-                    .errorCounts()
-                    .containsKey(Errors.NONE));
+            Await.until(
+                    "the broker has stored the batch",
+                    () -> connection
+                            .call(request, ProduceResponse.class)
+                            .errorCounts()
+                            .containsKey(Errors.NONE));
         }
     }
 }

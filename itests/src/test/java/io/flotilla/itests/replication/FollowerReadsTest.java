@@ -97,7 +97,7 @@ final class FollowerReadsTest {
     private void write(KafkaProducer<String, String> producer) {
         String value = "order-" + written.size();
         written.add(value);
-        var unused = producer.send(new ProducerRecord<>(TOPIC, value));
+        var _ = producer.send(new ProducerRecord<>(TOPIC, value));
     }
 
     private static final class JavaReader implements Reader {

@@ -81,7 +81,7 @@ final class BulkFetchRatchetTest {
         }
         try (KafkaProducer<String, String> producer = clients.producer(Map.of("batch.size", 0))) {
             for (int i = 0; i < RECORDS; i++) {
-                var unused = producer.send(new ProducerRecord<>(PARTITION.topic(), "x".repeat(1_000)));
+                var _ = producer.send(new ProducerRecord<>(PARTITION.topic(), "x".repeat(1_000)));
             }
         }
         plain = new RawConnection(ports[0]);

@@ -39,7 +39,7 @@ final class ConnectionFloodTest {
     private static final int GROUPS = 100;
     private static final int AWAITED = 10;
 
-    private enum Flood {
+    enum Flood {
         LONG_LISTS(200),
         LONG_NAMES(4),
         ALL_OFFSETS(300),

@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PrivilegedExceptionAction;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -467,7 +466,7 @@ final class KerberosTest {
 
     /** Logs in, which must succeed, and returns the result of a request that only admin may send. */
     private static Errors listAclsAsking(String user, String authorizationId) throws Exception {
-        return Subject.doAs(subject(user), (PrivilegedExceptionAction<Errors>) () -> {
+        return Subject.callAs(subject(user), () -> {
             SaslClient client = Sasl.createSaslClient(
                     new String[] {"GSSAPI"}, authorizationId, "kafka", "localhost", Map.of(), null);
             try (RawConnection connection = handshake(port, 1)) {

@@ -61,7 +61,7 @@ record ScriptStep(boolean shouldWork, String command, String output, int exit) {
 
     private static void collect(String path, JsonNode node, Map<String, Set<String>> types) {
         String type = node.isIntegralNumber() ? "INTEGER" : node.getNodeType().name();
-        types.computeIfAbsent(path, unused -> new TreeSet<>()).add(type);
+        types.computeIfAbsent(path, _ -> new TreeSet<>()).add(type);
         if (node.isArray()) {
             node.forEach(element -> collect(path + "[]", element, types));
         } else {

@@ -12,14 +12,12 @@ final class MirrorFacts {
     private MirrorFacts() {}
 
     static Fact add(Fact fact, MirrorMark mark) {
-        if (mark.end() instanceof MirrorMark.Stopped stopped) {
-            fact.with("phase", "stopped").with("cause", stopped.cause()).with("problem", stopped.problem());
-        } else if (mark.end() instanceof MirrorMark.Opening opening) {
-            fact.with("phase", "opening").with("promotedAt", opening.offset());
-        } else if (mark.end() instanceof MirrorMark.Promoted promoted) {
-            fact.with("phase", "promoted").with("promotedAt", promoted.offset());
-        } else {
-            fact.with("phase", "copying");
+        switch (mark.end()) {
+            case MirrorMark.Stopped stopped ->
+                fact.with("phase", "stopped").with("cause", stopped.cause()).with("problem", stopped.problem());
+            case MirrorMark.Opening opening -> fact.with("phase", "opening").with("promotedAt", opening.offset());
+            case MirrorMark.Promoted promoted -> fact.with("phase", "promoted").with("promotedAt", promoted.offset());
+            case null -> fact.with("phase", "copying");
         }
         MirrorMark.Progress progress = mark.progress();
         return fact.with("generation", mark.generation())

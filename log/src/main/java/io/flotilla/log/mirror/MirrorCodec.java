@@ -49,15 +49,14 @@ public final class MirrorCodec {
         out.writeLong(progress.startOffset()).writeLong(progress.resumeOffset()).writeLong(progress.skippedOffsets());
         out.writeInt(progress.epoch()).writeLong(progress.epochOffset()).writeInt(progress.previousEpoch());
         out.writeLong(progress.completeMs());
-        if (mark.end() instanceof MirrorMark.Stopped stopped) {
-            writeText(out.writeByte(STOPPED), stopped.cause());
-            writeText(out, stopped.problem());
-        } else if (mark.end() instanceof MirrorMark.Opening opening) {
-            out.writeByte(OPENING).writeLong(opening.offset());
-        } else if (mark.end() instanceof MirrorMark.Promoted promoted) {
-            out.writeByte(PROMOTED).writeLong(promoted.offset());
-        } else {
-            out.writeByte(COPYING);
+        switch (mark.end()) {
+            case MirrorMark.Stopped stopped -> {
+                writeText(out.writeByte(STOPPED), stopped.cause());
+                writeText(out, stopped.problem());
+            }
+            case MirrorMark.Opening opening -> out.writeByte(OPENING).writeLong(opening.offset());
+            case MirrorMark.Promoted promoted -> out.writeByte(PROMOTED).writeLong(promoted.offset());
+            case null -> out.writeByte(COPYING);
         }
         out.writeBoolean(mark.clearsProducers());
     }

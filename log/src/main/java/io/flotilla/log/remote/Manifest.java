@@ -82,23 +82,24 @@ public record Manifest(
 
     /** Whether a change fits this manifest. One that does not has no effect on any replica. */
     public boolean accepts(ManifestChange change) {
-        if (change instanceof ManifestChange.Uploaded uploaded) {
-            long base = uploaded.object().baseOffset();
-            return base == endOffset || (base > endOffset && base <= uploaded.logStartOffset());
-        } else if (change instanceof ManifestChange.LocalStart start) {
-            return start.offset() > localStartOffset && start.offset() <= endOffset;
-        } else if (change instanceof ManifestChange.Cleared cleared) {
-            return cleared.logStartOffset() >= localStartOffset;
-        } else if (change instanceof ManifestChange.Merged merged) {
-            RemoteObject object = merged.object();
-            return find(object.baseOffset())
-                            .filter(first -> first.baseOffset() == object.baseOffset())
-                            .isPresent()
-                    && find(object.endOffset() - 1)
-                            .filter(last -> last.endOffset() == object.endOffset())
-                            .isPresent();
-        }
-        return true;
+        return switch (change) {
+            case ManifestChange.Uploaded uploaded -> {
+                long base = uploaded.object().baseOffset();
+                yield base == endOffset || (base > endOffset && base <= uploaded.logStartOffset());
+            }
+            case ManifestChange.LocalStart start -> start.offset() > localStartOffset && start.offset() <= endOffset;
+            case ManifestChange.Cleared cleared -> cleared.logStartOffset() >= localStartOffset;
+            case ManifestChange.Merged merged -> {
+                RemoteObject object = merged.object();
+                yield find(object.baseOffset())
+                                .filter(first -> first.baseOffset() == object.baseOffset())
+                                .isPresent()
+                        && find(object.endOffset() - 1)
+                                .filter(last -> last.endOffset() == object.endOffset())
+                                .isPresent();
+            }
+            case ManifestChange.Deleted _ -> true;
+        };
     }
 
     /**

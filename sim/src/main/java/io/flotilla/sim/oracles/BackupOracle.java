@@ -152,7 +152,7 @@ final class BackupOracle {
     }
 
     private static void read(Replica replica, Truth truth) {
-        var unused = replica.log()
+        var _ = replica.log()
                 .fetch(truth.readOffset, replica.highWatermark(), MAX_BYTES, true)
                 .thenAccept(result -> {
                     if (result instanceof ReadResult.Batches batches) {

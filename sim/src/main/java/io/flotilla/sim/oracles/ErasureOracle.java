@@ -56,12 +56,12 @@ public final class ErasureOracle {
     private @Nullable String unfinished(MetadataImage image, Replica leader) {
         Origin origin =
                 new Origin(image.clusterId(), leader.id().topicId(), leader.id().partition());
-        long start = startOffsets.computeIfAbsent(origin, unused -> leader.logStartOffset());
+        long start = startOffsets.computeIfAbsent(origin, _ -> leader.logStartOffset());
         for (String folder : start == 0 ? List.<String>of() : List.of(origin.prefix(), origin.copyPrefix())) {
             for (Map.Entry<String, byte[]> object :
                     store.objects().subMap(folder, folder + "~").entrySet()) {
                 String key = object.getKey();
-                long first = firstOffsets.computeIfAbsent(key, unused -> firstOffsetOf(object.getValue()));
+                long first = firstOffsets.computeIfAbsent(key, _ -> firstOffsetOf(object.getValue()));
                 boolean mayRewrite = store.bucket().classOf(key) == ObjectStore.StorageClass.STANDARD;
                 if (first < start
                         && (mayRewrite || ObjectName.ofKey(key).orElseThrow().endOffset() <= start)) {

@@ -124,7 +124,7 @@ public final class TierOracle {
         if (name != null && isMerged(folder, name)) {
             merges++;
             if (lateMerges != null) {
-                lateMerges.computeIfAbsent(folder, unused -> new ArrayList<>()).add(name);
+                lateMerges.computeIfAbsent(folder, _ -> new ArrayList<>()).add(name);
             }
         }
     }

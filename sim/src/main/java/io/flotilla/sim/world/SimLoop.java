@@ -1,10 +1,10 @@
 package io.flotilla.sim.world;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.flotilla.broker.env.ClientTurns;
 import io.flotilla.broker.env.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An event loop in virtual time. Each turn runs what was submitted before it, and is one pass for the broker's own {@link ClientTurns}. It
@@ -93,10 +93,18 @@ final class SimLoop implements EventLoop {
     @Override
     public Timer schedule(Runnable task, long delayMs) {
         // A task that is due may still wait for its turn when it is cancelled.
-AtomicBoolean cancelled = new AtomicBoolean();
-Runnable unlessCancelled = () -> { if (!cancelled.get()) { task.run(); } };
-EventQueue.Event event = world.after(process.trueDuration(delayMs * SimWorld.MILLIS), () -> runNow(unlessCancelled));
-return () -> { cancelled.set(true); event.cancel(); };
+        AtomicBoolean cancelled = new AtomicBoolean();
+        Runnable unlessCancelled = () -> {
+            if (!cancelled.get()) {
+                task.run();
+            }
+        };
+        EventQueue.Event event =
+                world.after(process.trueDuration(delayMs * SimWorld.MILLIS), () -> runNow(unlessCancelled));
+        return () -> {
+            cancelled.set(true);
+            event.cancel();
+        };
     }
 
     /** Plans a turn, unless one is planned or the process is halted. */

@@ -25,7 +25,7 @@ final class Partitions {
     private Partitions() {}
 
     /** A topic with one record. The successor appends another. */
-    private abstract static class Topic implements Subject {
+    abstract static class Topic implements Subject {
         final DeposedCluster cluster;
         final Partition at;
         final UUID id;

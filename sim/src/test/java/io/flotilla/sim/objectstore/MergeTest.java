@@ -194,7 +194,7 @@ class MergeTest {
 
         Replica leader = leader();
         leader.loop().execute(() -> {
-            var unused = leader.reads().read(1, 1, true);
+            var _ = leader.reads().read(1, 1, true);
         });
         cluster.run(5_000);
 

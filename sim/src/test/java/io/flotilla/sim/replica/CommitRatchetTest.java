@@ -102,7 +102,7 @@ class CommitRatchetTest {
     }
 
     /** What stops for a while. Broker 1 leads, and its followers stall in turn, so that the awaited one is among them. */
-    private enum Stall {
+    enum Stall {
         LEADERS_DISK(SimProcess::hangDisk, SimProcess::resumeDisk, 1),
         FOLLOWERS_DISK(SimProcess::hangDisk, SimProcess::resumeDisk, 2, 3),
         FOLLOWER(SimProcess::halt, SimProcess::resume, 2, 3);
@@ -197,7 +197,7 @@ class CommitRatchetTest {
                     .maxWaitMs(500)
                     .topics(IntStream.range(0, brokers).mapToObj(this::topic).toList())
                     .build();
-            var unused = cluster.callAsOperator(broker, request, 12, FetchResponse.class, this::take)
+            var _ = cluster.callAsOperator(broker, request, 12, FetchResponse.class, this::take)
                     .thenRun(this::fetch);
         }
 
@@ -280,7 +280,7 @@ class CommitRatchetTest {
             delay += (long) (-Math.log(random.nextDouble()) * SimWorld.SECOND / rate);
             cluster.world.after(delay, () -> {
                 long sent = cluster.world.now();
-                var unused = request.get().thenAccept(success -> {
+                var _ = request.get().thenAccept(success -> {
                     latencyNanos += cluster.world.now() - sent;
                     maxLatencyNanos = Math.max(maxLatencyNanos, cluster.world.now() - sent);
                     succeeded.add(success);
@@ -334,9 +334,10 @@ class CommitRatchetTest {
                 .timeoutMs(5_000)
                 .topics(List.of(topic))
                 .build();
-        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
+        assertThat(cluster.ask(
+                        create,
+                        CreateTopicsResponse.class,
+                        answer -> answer.topics().get(0).errorCode()))
                 .isEqualTo(ErrorCode.NONE);
     }
 
@@ -379,10 +380,12 @@ class CommitRatchetTest {
                 .build();
         int[] found = {-1};
         cluster.runUntil(() -> {
-            found[0] = cluster.await(
-                    cluster.call(3, find, 6, FindCoordinatorResponse.class, answer -> answer.coordinators()
-                            .get(0)
-                            .nodeId()));
+            found[0] = cluster.await(cluster.call(
+                    3,
+                    find,
+                    6,
+                    FindCoordinatorResponse.class,
+                    answer -> answer.coordinators().get(0).nodeId()));
             return found[0] >= 0;
         });
         return found[0];

@@ -130,7 +130,7 @@ class TransactionRequestsTest {
     void aLeaderVerifiesBatchesAlsoBeforeItsFirstCommit() {
         start(3, 3, 2);
         var handOver = new TransferLeaderRequest(replica(3, TOPIC).id().topicId(), 0, 2, false, "test");
-        CompletableFuture<?> unused = BrokerApis.askItself(cluster.broker(3).broker(), 3, handOver);
+        var _ = BrokerApis.askItself(cluster.broker(3).broker(), 3, handOver);
         cluster.runUntil(replica(2, TOPIC)::isElected);
         cluster.network.block(SimBroker.host(3), SimBroker.host(2));
         CompletableFuture<ErrorCode> notAdded = producer.produce(2, 11, 0);

@@ -68,7 +68,7 @@ class GroupOffsetsTest {
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", fixture.bootstrap()), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < 20; i++) {
-                var unused = producer.send(new ProducerRecord<>(i < 10 ? name : name + "-old", "job"));
+                var _ = producer.send(new ProducerRecord<>(i < 10 ? name : name + "-old", "job"));
             }
         }
     }

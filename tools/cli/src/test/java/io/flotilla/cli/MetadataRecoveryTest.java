@@ -18,7 +18,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URL;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -182,7 +182,8 @@ class MetadataRecoveryTest extends CommandFixture {
     }
 
     private static boolean hasLink(String metrics) {
-        try (InputStream in = new URL("http://" + metrics + "/metrics").openStream()) {
+        try (InputStream in =
+                URI.create("http://" + metrics + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).contains("flotilla_peers_connected 1");
         } catch (IOException e) {
             throw new UncheckedIOException(e);

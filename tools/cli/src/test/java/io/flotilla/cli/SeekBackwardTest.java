@@ -73,7 +73,7 @@ class SeekBackwardTest {
                 Map.of("bootstrap.servers", fixture.bootstrap()), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < 10; i++) {
                 Instant time = Instant.now().minus(Duration.ofHours(i < 5 ? 2 : 0));
-                var unused = producer.send(new ProducerRecord<>(name, 0, time.toEpochMilli(), null, "job"));
+                var _ = producer.send(new ProducerRecord<>(name, 0, time.toEpochMilli(), null, "job"));
             }
         }
     }

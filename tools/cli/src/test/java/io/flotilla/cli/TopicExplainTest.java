@@ -61,7 +61,7 @@ class TopicExplainTest {
         admin("topic create orders -p 4");
         try (var producer = producer("admin", "<b>checkout\033[2J")) {
             for (int i = 0; i < 1_000; i++) {
-                var unused = producer.send(new ProducerRecord<>("orders", i % 5 == 0 ? "user-" + i : "big-shop", "v"));
+                var _ = producer.send(new ProducerRecord<>("orders", i % 5 == 0 ? "user-" + i : "big-shop", "v"));
             }
         }
         try (var lone = consumer("audit", Map.of());
@@ -115,7 +115,7 @@ class TopicExplainTest {
                         "the job reads", () -> first.isDone() && !job.poll(POLL).isEmpty());
             }
             for (int i = 0; i < 7; i++) {
-                var unused = producer.send(new ProducerRecord<>("clicks", "v"));
+                var _ = producer.send(new ProducerRecord<>("clicks", "v"));
             }
         }
         try (var member = consumer("counter", Map.of("group.id", "counter"))) {
@@ -161,7 +161,7 @@ class TopicExplainTest {
     void worksWithATeamsRightsAndShowsItsRefusedWrites() {
         admin("topic create team-events team-secret");
         try (var producer = producer("admin", "loader")) {
-            var unused = producer.send(new ProducerRecord<>("team-events", "private-key", "v"));
+            var _ = producer.send(new ProducerRecord<>("team-events", "private-key", "v"));
         }
         admin("acl create --user alice --topic team-events --operation describe");
         assertThat(run("alice", "topic explain team-events").err()).contains("DESCRIBE_CONFIGS");
@@ -190,7 +190,7 @@ class TopicExplainTest {
         admin("quota create --client-id slow consumer_byte_rate=1000");
         try (var producer = producer("admin", "loader");
                 var consumer = consumer("slow", Map.of())) {
-            var unused = producer.send(new ProducerRecord<>("bulk", "x".repeat(500_000)));
+            var _ = producer.send(new ProducerRecord<>("bulk", "x".repeat(500_000)));
             consumer.assign(List.of(new TopicPartition("bulk", 0)));
             Await.until("the consumer reads", () -> !consumer.poll(POLL).isEmpty());
         }

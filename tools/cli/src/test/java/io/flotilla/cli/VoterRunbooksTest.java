@@ -154,12 +154,16 @@ class VoterRunbooksTest extends CommandFixture {
     @Test
     void aSplitIsNoticedAlthoughBothSidesHaveTheConfiguredClusterId() throws StartException {
         properties.put("cluster.id", "configured");
-        bothSidesNameASplitAndTheRunbookKeepsTheSurvivorsRecords();
+        splitAndFollowTheRunbook();
     }
 
     @Test
     @Tag("full")
     void bothSidesNameASplitAndTheRunbookKeepsTheSurvivorsRecords() throws StartException {
+        splitAndFollowTheRunbook();
+    }
+
+    private void splitAndFollowTheRunbook() throws StartException {
         found(1, 2, 3);
         must(1, "topic create orders -p 1");
         must(1, "produce orders");

@@ -1,11 +1,11 @@
 package io.flotilla.wire.sasl;
 
 import com.sun.security.auth.module.Krb5LoginModule;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
@@ -105,11 +105,14 @@ public final class KerberosClient {
         return code == CLIENT_UNKNOWN ? "the KDC does not know the principal " + keytab.principal() : explain(failure);
     }
 
-    private <T> T asSubject(PrivilegedExceptionAction<T> action) {
+    private <T> T asSubject(Callable<T> action) {
         try {
-            return Subject.doAs(subject, action);
-        } catch (PrivilegedActionException e) {
-            throw new KerberosException(explain(e.getException()));
+            return Subject.callAs(subject, action);
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            throw new KerberosException(explain(e));
         }
     }
 

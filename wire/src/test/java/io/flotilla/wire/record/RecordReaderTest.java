@@ -35,7 +35,7 @@ final class RecordReaderTest {
     private static final int LIMIT = 64 << 20;
 
     /** What makes a batch large. */
-    private enum Giant {
+    enum Giant {
         KEY,
         VALUE,
         HEADER_NAME,
@@ -45,13 +45,12 @@ final class RecordReaderTest {
         /** Returns a batch of this record and a small one. */
         RecordBatch batch(Compression compression) {
             ByteBuf zeros = Unpooled.wrappedBuffer(new byte[GIANT_BYTES]);
-            List<RecordHeader> headers =
-                    switch (this) {
-                        case KEY, VALUE -> List.of();
-                        case HEADER_NAME -> List.of(RecordHeader.of("n".repeat(GIANT_BYTES), ""));
-                        case HEADER_VALUE -> List.of(new RecordHeader("n", zeros));
-                        case HEADERS -> Collections.nCopies(2_000_000, RecordHeader.of("n", ""));
-                    };
+            List<RecordHeader> headers = switch (this) {
+                case KEY, VALUE -> List.of();
+                case HEADER_NAME -> List.of(RecordHeader.of("n".repeat(GIANT_BYTES), ""));
+                case HEADER_VALUE -> List.of(new RecordHeader("n", zeros));
+                case HEADERS -> Collections.nCopies(2_000_000, RecordHeader.of("n", ""));
+            };
             return view(builder(compression)
                     .append(NOW, this == KEY ? zeros : null, this == VALUE ? zeros : null, headers)
                     .append(NOW + 1, "small", "record"));

@@ -56,7 +56,7 @@ public final class Flood implements AutoCloseable {
         long before = acknowledgedBytes.get();
         Stopwatch stopwatch = new Stopwatch();
         for (int i = 0; stopwatch.seconds() < seconds; i++) {
-            var unused = producer.send(new ProducerRecord<>(topic, i % partitions, null, value), (metadata, error) -> {
+            var _ = producer.send(new ProducerRecord<>(topic, i % partitions, null, value), (metadata, error) -> {
                 if (error == null) {
                     acknowledgedBytes.addAndGet(value.length);
                 } else {

@@ -242,7 +242,7 @@ public final class ServicesLoad {
                     ByteBuffer.allocate(Long.BYTES).putLong(random.nextLong()).array();
             byte[] value = ByteBuffer.wrap(payload.clone()).putLong(due).array();
             // A lost record shows below, when no consumer receives it.
-            var unused = producers
+            var _ = producers
                     .get(i % producers.size())
                     .send(new ProducerRecord<>(shape.topic(i % shape.topics), key, value));
         }

@@ -137,7 +137,7 @@ final class PipelineReader implements Run.Task {
 
     private void seekByTime(Consumer<byte[], byte[]> consumer) {
         long time = System.currentTimeMillis() - random.nextInt(SEEK_BACK_MS);
-        consumer.offsetsForTimes(partitions.stream().collect(Collectors.toMap(partition -> partition, unused -> time)))
+        consumer.offsetsForTimes(partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> time)))
                 .forEach((partition, found) -> {
                     if (found != null) {
                         consumer.seek(partition, found.offset());

@@ -29,7 +29,7 @@ public final class Ledger {
     }
 
     public synchronized void add(TopicPartition partition, Entry entry) {
-        entries.computeIfAbsent(partition, unused -> new ArrayList<>()).add(entry);
+        entries.computeIfAbsent(partition, _ -> new ArrayList<>()).add(entry);
     }
 
     /** Starts a comparison of each partition with its entries so far. */

@@ -93,7 +93,7 @@ final class Transfers {
                 .filter(broker -> canLead(broker, partition))
                 .min(Comparator.<Integer, Boolean>comparing(full::contains)
                         .thenComparing(broker -> cluster.unfit().contains(broker))
-                        .thenComparing(broker -> rank(broker, partition))
+                        .thenComparingInt(broker -> rank(broker, partition))
                         .thenComparing(broker -> broker != preferred)
                         .thenComparing(broker -> leaders.getOrDefault(broker, 0)));
     }

@@ -197,7 +197,7 @@ public final class MirrorLinkProperties {
         JaasEntry login = link.get(JAAS_CONFIG);
         if (SaslLogin.BEARER.equals(mechanism)) {
             try {
-                var unused = LinkOAuthProperties.tokens(link);
+                var _ = LinkOAuthProperties.tokens(link);
             } catch (IllegalArgumentException e) {
                 draft.problem(link.key(SASL_MECHANISM), String.valueOf(e.getMessage()));
             }

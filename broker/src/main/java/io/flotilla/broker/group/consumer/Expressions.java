@@ -74,7 +74,7 @@ final class Expressions {
             CompletableFuture<List<String>> search = caller.regexes().filter(regex, names, caller.mayDescribe());
             Scan scan = new Scan(image.offset(), now);
             searches.put(key, search);
-            var unused = search.whenComplete(
+            var _ = search.whenComplete(
                     (topics, failure) -> context.timers().execute(() -> ended(key, scan, topics, failure)));
         });
     }

@@ -53,6 +53,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
 
     private record TimerKey(String type, String groupId, String memberId, Deadline deadline) {}
 
+    @SuppressWarnings("this-escape") // Targets only stores the callbacks.
     protected MemberGroups(GroupContext context, GroupFormat<G, M, T> format, GroupRules<G, M, T> rules) {
         this.context = context;
         this.format = format;

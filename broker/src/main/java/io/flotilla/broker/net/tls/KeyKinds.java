@@ -72,7 +72,6 @@ final class KeyKinds {
                                 : new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1));
             }
             signature.initSign(key);
-            // JDK 17 verifies no EdDSA signature of an empty message.
             signature.update((byte) 0);
             byte[] signed = signature.sign();
             signature.initVerify(certified);

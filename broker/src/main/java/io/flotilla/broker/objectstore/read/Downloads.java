@@ -116,7 +116,7 @@ final class Downloads {
                     connections.cancel(partition, turn);
                 },
                 timeoutMs);
-        var unused = turn.thenCompose(taken -> work.apply(new Calls(partition, done)))
+        var _ = turn.thenCompose(taken -> work.apply(new Calls(partition, done)))
                 .whenComplete((result, failure) -> {
                     timeout.cancel();
                     if (!turn.isCancelled()) {

@@ -144,7 +144,7 @@ final class ReadAhead {
     }
 
     private Step follow(CompletableFuture<Void> download, Window window) {
-        var unused = download.whenComplete((done, failure) -> {
+        var _ = download.whenComplete((done, failure) -> {
             if (failure == null) {
                 fill();
             } else {

@@ -37,7 +37,7 @@ final class CopyPermit {
         }
         if (!isQueued) {
             isQueued = true;
-            var unused = queue.run(loop, () -> rate.paid(loop).thenComposeAsync(paid -> grant(), loop));
+            var _ = queue.run(loop, () -> rate.paid(loop).thenComposeAsync(paid -> grant(), loop));
         }
         return false;
     }

@@ -240,7 +240,7 @@ final class TieredPartition {
         long first = Math.max(savedOffset, leader.log().localStartOffset());
         if (first < end) {
             // If the read fails, the lag counts from the start of the term.
-            var unused = leader.replica().readCommitted(first, 1).thenAccept(bytes -> {
+            var _ = leader.replica().readCommitted(first, 1).thenAccept(bytes -> {
                 BatchCursor cursor = new BatchCursor().wrap(bytes);
                 long writtenMs =
                         cursor.next() == BatchCursor.Step.BATCH ? cursor.batch().maxTimestamp() : savedMs;

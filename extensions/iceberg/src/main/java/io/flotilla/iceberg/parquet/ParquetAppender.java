@@ -157,7 +157,7 @@ public final class ParquetAppender implements FileAppender<StructLike> {
                     return out.getPos();
                 }
 
-                /** The appender closes the stream, after it has taken the length. */
+                // The appender closes the stream, after it has taken the length.
                 @Override
                 public void close() {}
             };

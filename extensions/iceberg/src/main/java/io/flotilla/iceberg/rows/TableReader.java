@@ -123,8 +123,7 @@ public final class TableReader {
     private void rememberOrigin(StructLike row) {
         if (layout.isDecoded(row) && origins.size() < MAX_ORIGINS) {
             origins.computeIfAbsent(
-                            new Origin(layout.schemaId(row), layout.recordType(row)),
-                            unused -> new LongSummaryStatistics())
+                            new Origin(layout.schemaId(row), layout.recordType(row)), _ -> new LongSummaryStatistics())
                     .accept(layout.offset(row));
         }
     }

@@ -110,7 +110,7 @@ public final class TableWriter implements AutoCloseable {
             files.write(destination, row);
             return;
         }
-        Backlog backlog = waiting.computeIfAbsent(key.copy(), unused -> new Backlog());
+        Backlog backlog = waiting.computeIfAbsent(key.copy(), _ -> new Backlog());
         long bytes = Row.heapBytes(row);
         backlog.rows.add(row);
         backlog.bytes += bytes;

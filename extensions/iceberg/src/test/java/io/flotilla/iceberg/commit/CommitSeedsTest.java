@@ -92,7 +92,7 @@ final class CommitSeedsTest {
         }
 
         private void loop(Committer committer) {
-            var unused = committer.step().thenRun(() -> loop(committer));
+            var _ = committer.step().thenRun(() -> loop(committer));
         }
 
         private void runOneTask() {
@@ -126,7 +126,7 @@ final class CommitSeedsTest {
                 return action.get();
             }
             if (random.nextBoolean()) {
-                var unused = CompletableFuture.supplyAsync(action, tasks::add);
+                var _ = CompletableFuture.supplyAsync(action, tasks::add);
             }
             throw new IllegalStateException("timed out");
         }

@@ -98,7 +98,7 @@ final class LongLivedTableTest {
                 if (KILLS.containsKey(commit)) {
                     killAt = KILLS.get(commit);
                 }
-                var unused = producer.send(new ProducerRecord<>("orders", "order " + commit));
+                var _ = producer.send(new ProducerRecord<>("orders", "order " + commit));
                 awaitRows(commit);
                 assertThat(latest.snapshots().size()).isLessThan(350);
                 assertThat(total("data-files")).isLessThan(150);

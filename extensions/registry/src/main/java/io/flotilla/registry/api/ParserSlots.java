@@ -37,7 +37,7 @@ final class ParserSlots {
     /** Runs either {@code work} on the pool, or {@code onRefused} on this thread. */
     void execute(String client, Runnable work, Runnable onRefused) {
         queues.asMap()
-                .computeIfAbsent(client, unused -> new FairWorkers(pool, 1, MAX_WAITING_PER_CLIENT))
+                .computeIfAbsent(client, _ -> new FairWorkers(pool, 1, MAX_WAITING_PER_CLIENT))
                 .execute(client, () -> inTurn(work), onRefused);
     }
 

@@ -78,7 +78,7 @@ record SubjectRoutes(Backend backend, Formats formats) {
         return Lookups.versions(state, call.readableSubject(state), call.flag("deleted")).stream()
                 .filter(version -> IntStream.range(0, keys.size())
                         .allMatch(i -> values.get(i).equals(version.content().property(keys.get(i)))))
-                .max(Comparator.comparing(Version::number))
+                .max(Comparator.comparingInt(Version::number))
                 .map(version -> formats.version(call, state, version))
                 .orElseThrow(() -> Code.SCHEMA_NOT_FOUND.because("Schema not found"));
     }

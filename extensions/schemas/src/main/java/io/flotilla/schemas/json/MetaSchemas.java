@@ -33,7 +33,7 @@ final class MetaSchemas {
     }
 
     static SchemaGraph of(Draft draft) {
-        return GRAPHS.computeIfAbsent(draft, unused -> {
+        return GRAPHS.computeIfAbsent(draft, _ -> {
             String text = "{\"$ref\":\"" + draft.dialect().getId() + "\"}";
             try {
                 return new SchemaGraph(new SchemaSource(SchemaType.JSON, text), SchemaLimits.DEFAULT, true);

@@ -205,9 +205,10 @@ final class TypedJson extends TypedReader {
         }
         Map<String, List<Node>> properties = new LinkedHashMap<>();
         for (Node part : declaring) {
-            part.named("properties").forEach((name, node) -> properties
-                    .computeIfAbsent(name, unused -> new ArrayList<>())
-                    .add(node));
+            part.named("properties")
+                    .forEach((name, node) -> properties
+                            .computeIfAbsent(name, _ -> new ArrayList<>())
+                            .add(node));
         }
         return nested(declaring, properties.size(), () -> properties(properties), asText.conversion());
     }

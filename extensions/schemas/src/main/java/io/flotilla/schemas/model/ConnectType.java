@@ -48,7 +48,7 @@ public record ConnectType(String name, Map<?, ?> parameters) {
         if (name.equals(DECIMAL)) {
             Meaning decimal =
                     plain == Scalar.BYTES || plain == Scalar.DOUBLE || plain == Scalar.STRING ? fixedDecimal() : null;
-            return decimal == null || decimal.type() == plain ? null : decimal;
+            return decimal == null || decimal.type().equals(plain) ? null : decimal;
         }
         return plain == Scalar.STRING ? ofText() : null;
     }
@@ -110,8 +110,9 @@ public record ConnectType(String name, Map<?, ?> parameters) {
         }
         int precision = Objects.requireNonNullElse(parameter("connect.decimal.precision"), Decimal.MAX_PRECISION);
         return scale >= 0 && precision >= Math.max(1, scale) && precision <= Decimal.MAX_PRECISION
-                ? new Meaning(new Decimal(precision, scale), value -> decimal(value, scale)
-                        .setScale(scale))
+                ? new Meaning(
+                        new Decimal(precision, scale),
+                        value -> decimal(value, scale).setScale(scale))
                 : new Meaning(Scalar.STRING, value -> decimal(value, scale).toString());
     }
 

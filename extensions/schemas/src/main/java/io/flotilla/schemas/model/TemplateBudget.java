@@ -40,6 +40,7 @@ public final class TemplateBudget {
         return value;
     }
 
+    @SuppressWarnings("ReferenceEquality") // A recursive type is the same object, and equals would walk it.
     private long occurrences(Object type) {
         return enclosing.stream().filter(other -> other == type).count();
     }

@@ -119,17 +119,16 @@ final class OptionParser {
 
     /** Spells one of Wire's values in the text format. {@link ProtoText} has bounded its depth. */
     private static String text(Object value) {
-        if (value instanceof String string) {
-            return Literals.quote(Literals.bytes(string));
-        } else if (value instanceof OptionElement.OptionPrimitive primitive) {
-            return primitive.getValue().toString();
-        } else if (value instanceof List<?> list) {
-            return list.stream().map(OptionParser::text).collect(Collectors.joining(", ", "[", "]"));
-        } else if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> entry.getKey() + ": " + text(entry.getValue()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        }
-        throw new Mistake("inside braces, write an option's nested fields with braces, not dots");
+        return switch (value) {
+            case String string -> Literals.quote(Literals.bytes(string));
+            case OptionElement.OptionPrimitive primitive -> primitive.getValue().toString();
+            case List<?> list -> list.stream().map(OptionParser::text).collect(Collectors.joining(", ", "[", "]"));
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(entry -> entry.getKey() + ": " + text(entry.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case null, default ->
+                throw new Mistake("inside braces, write an option's nested fields with braces, not dots");
+        };
     }
 }

@@ -132,17 +132,19 @@ final class DefinitionsWriter {
         for (Map.Entry<?, ?> field : fields.entrySet()) {
             out.append(start).append(scalar(field.getKey())).append(':');
             start = indent;
-            if (field.getValue() instanceof Map<?, ?> nested) {
-                write(out.append('\n'), indent + "  ", indent + "  ", nested);
-            } else if (field.getValue() instanceof List<?> list && list.get(0) instanceof Map) {
-                out.append('\n');
-                list.forEach(item -> write(out, indent + "  - ", indent + "    ", (Map<?, ?>) item));
-            } else if (field.getValue() instanceof List<?> list) {
-                out.append(list.stream()
-                        .map(item -> item.toString().contains(",") ? quoted(item) : scalar(item))
-                        .collect(Collectors.joining(", ", " [", "]\n")));
-            } else {
-                out.append(' ').append(scalar(field.getValue())).append('\n');
+            switch (field.getValue()) {
+                case Map<?, ?> nested -> write(out.append('\n'), indent + "  ", indent + "  ", nested);
+                case List<?> list
+                when list.get(0) instanceof Map -> {
+                    out.append('\n');
+                    list.forEach(item -> write(out, indent + "  - ", indent + "    ", (Map<?, ?>) item));
+                }
+                case List<?> list ->
+                    out.append(list.stream()
+                            .map(item -> item.toString().contains(",") ? quoted(item) : scalar(item))
+                            .collect(Collectors.joining(", ", " [", "]\n")));
+                case null, default ->
+                    out.append(' ').append(scalar(field.getValue())).append('\n');
             }
         }
     }

@@ -17,7 +17,7 @@ record QuotaTarget(List<Entity> parts) implements Comparable<QuotaTarget> {
 
     QuotaTarget {
         parts = parts.stream()
-                .sorted(Comparator.comparing(part -> TYPES.indexOf(part.entityType())))
+                .sorted(Comparator.comparingInt(part -> TYPES.indexOf(part.entityType())))
                 .toList();
     }
 

@@ -68,7 +68,7 @@ record Source(String name, String text) {
                 return isHidden(file) ? FileVisitResult.CONTINUE : super.visitFileFailed(file, e);
             }
 
-            /** Kubernetes mounts each file of a ConfigMap three times, twice under names such as ..data. */
+            // Kubernetes mounts each file of a ConfigMap three times, twice under names such as ..data.
             private boolean isHidden(Path path) {
                 return !path.equals(folder) && path.getFileName().toString().startsWith(".");
             }

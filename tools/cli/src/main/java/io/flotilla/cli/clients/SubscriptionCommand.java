@@ -38,7 +38,7 @@ final class SubscriptionCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Say what to do: create, list or delete.");
     }
 
-    @Command(name = "create", description = "Ask clients to push metrics, which anyone can then read at /metrics.")
+    @Command(name = "create", description = "Ask clients to push metrics, which brokers then serve at /metrics.")
     void create(
             @Mixin BootstrapOption cluster,
             @Parameters(paramLabel = "NAME", description = NAME) String name,

@@ -297,7 +297,7 @@ public final class CommandConfig {
                     : personalLogin(warnings).tokens();
             source = () -> current(token);
             // A failure here names the issuer alone; during a login, it would look like a broker's.
-            var unused = source.get();
+            var _ = source.get();
             tokens = source;
         }
         return source;

@@ -136,6 +136,8 @@ final class RecordJson {
     }
 
     /**
+     * Reads the record of a line.
+     *
      * @param encoded which of {@code key} and {@code value} to return as JSON
      * @param types by {@code key} and {@code value}, the types of those that the line neither gives a type nor has as Base64
      * @return null for a record of an aborted transaction

@@ -94,7 +94,7 @@ final class ReplicationPlan {
                             .thenComparing(id -> !id.equals(preferredLeader))
                             .thenComparing(byRack)
                             .thenComparing(byLoad));
-            replicas.remove(removed);
+            replicas.remove(/* element */ removed);
             load.merge(removed, -1, Integer::sum);
         }
         return replicas;

@@ -112,7 +112,7 @@ public final class BrokerSurvey<T> {
                 probe.release();
             } catch (ClientException e) {
                 failures.put(probe.id(), e);
-                var unused = answer.whenComplete((late, failure) -> probe.close());
+                var _ = answer.whenComplete((late, failure) -> probe.close());
             }
         });
         return this;

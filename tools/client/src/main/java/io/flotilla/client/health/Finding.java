@@ -140,7 +140,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         FEATURE_UPGRADES_OFF(
                 Severity.INFO,
                 "Remove it once you need no rollback. It keeps the features of newer formats off, and a cluster restored with it"
-                        + " at format version 1; see docs/operate/upgrades.md."),
+                        + " at format version 8; see docs/operate/upgrades.md."),
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         DISK_CORDONED(

@@ -72,7 +72,7 @@ public final class MirrorReports {
     private MirrorTopic topic(List<Topic> reports) {
         // Brokers learn of a change moments apart. A topic counts as promoted only when all agree.
         Topic earliest =
-                reports.stream().min(Comparator.comparing(Topic::stage)).orElseThrow();
+                reports.stream().min(Comparator.comparingInt(Topic::stage)).orElseThrow();
         MirrorStage stage = MirrorStage.of(earliest.stage());
         Map<Integer, Partition> newest = new HashMap<>();
         reports.stream()

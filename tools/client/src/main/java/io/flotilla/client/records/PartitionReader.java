@@ -29,7 +29,7 @@ record PartitionReader(KafkaClient client, TopicDirectory directory, TopicPartit
     void forEachBatch(FetchResponse.Partition fetched, Predicate<RecordBatch> visitor) {
         ByteBuf records = fetched.records();
         if (records != null && records.readableBytes() > RecordBrowser.MAX_BATCH_BYTES) {
-            boolean unused = visitor.test(new RecordBatch().wrap(records, records.readerIndex()));
+            var _ = visitor.test(new RecordBatch().wrap(records, records.readerIndex()));
         } else {
             FetchedBatches.forEach(partition, records, visitor);
         }

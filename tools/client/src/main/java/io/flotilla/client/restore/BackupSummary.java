@@ -27,7 +27,7 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
     static final Comparator<BackupSummary> BEST_FIRST = Comparator.comparing(BackupSummary::isStale)
             .thenComparing(BackupSummary::newestRecordMs, Comparator.reverseOrder())
             .thenComparing(BackupSummary::added, Comparator.reverseOrder())
-            .thenComparing(summary -> summary.origins().size());
+            .thenComparingInt(summary -> summary.origins().size());
 
     /** Costs a few requests to the store for each partition. */
     static BackupSummary read(SavedTopics saved, Source source, List<Topic> topics) {

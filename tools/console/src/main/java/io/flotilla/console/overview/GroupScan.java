@@ -22,7 +22,7 @@ final class GroupScan {
     /** Abandoned groups are furthest behind, and must not displace running ones. */
     private static final Comparator<Group> WORST_FIRST = Comparator.comparing(
                     (Group group) -> group.members().isEmpty())
-            .thenComparing(group -> -Objects.requireNonNullElse(group.ageMs(), 0L));
+            .thenComparingLong(group -> -Objects.requireNonNullElse(group.ageMs(), 0L));
 
     private List<Listed> remaining = List.of();
     private List<Listed> suspects = List.of();

@@ -190,22 +190,22 @@ final class InternalRecords {
     }
 
     private static void write(@Nullable Object value, JsonGenerator out) throws IOException {
-        if (value instanceof Record struct) {
-            out.writeStartObject();
-            writeFields(struct, out);
-            out.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            out.writeStartArray();
-            for (Object element : list) {
-                write(element, out);
+        switch (value) {
+            case Record struct -> {
+                out.writeStartObject();
+                writeFields(struct, out);
+                out.writeEndObject();
             }
-            out.writeEndArray();
-        } else if (value instanceof ByteBuf bytes) {
-            out.writeBinary(ByteBufUtil.getBytes(bytes));
-        } else if (value instanceof UUID id) {
-            out.writeString(Uuids.text(id));
-        } else {
-            out.writeObject(value);
+            case List<?> list -> {
+                out.writeStartArray();
+                for (Object element : list) {
+                    write(element, out);
+                }
+                out.writeEndArray();
+            }
+            case ByteBuf bytes -> out.writeBinary(ByteBufUtil.getBytes(bytes));
+            case UUID id -> out.writeString(Uuids.text(id));
+            case null, default -> out.writeObject(value);
         }
     }
 }

@@ -44,7 +44,7 @@ final class LeaderDigests {
                         answer.highWatermark());
             }
 
-            /** The leader reads neither side below the mirror's log start. */
+            // The leader reads neither side below the mirror's log start.
             @Override
             public long readableStart() {
                 return Math.max(bounds().start(), describe().startOffset());
