@@ -4,6 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.log.dir.KafkaData;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.inspect.SegmentRecords;
 import io.flotilla.log.meta.LastStop;
@@ -54,6 +55,8 @@ public final class OfflineUpgradeGuard {
         for (Map.Entry<Path, MetaProperties> directory : joined.entrySet()) {
             MetaProperties identity = directory.getValue();
             if (!hasReachedFloor(identity.clusterId(), joined.values()) && !isOnlyBroker(config, files)) {
+                // Kafka's meta.properties reads like ours of format version 1.
+                KafkaData.refuse(files, directory.getKey());
                 throw new LogDirectoryException(REFUSAL.formatted(
                         directory.getKey(),
                         identity.formatVersion(),
