@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the types named in {@code docs/internals/architecture.md} and {@code docs/internals/replication.md} exist. */
 class ArchitectureDocTest {
     private static final Path ROOT = Path.of("..");
-    private static final Pattern TYPE = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z][A-Za-z]+)`");
+    private static final Pattern TYPE = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]+[a-z][A-Za-z]*)`");
 
     @Test
     void everyTypeItNamesExists() throws IOException {

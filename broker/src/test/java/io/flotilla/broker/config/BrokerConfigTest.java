@@ -61,7 +61,7 @@ class BrokerConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             num.partitions            | 0                        | '0' is not allowed; must be 1 to 10000
             num.partitions            | many                     | 'many' is not allowed; must be 1 to 10000
             num.partitions            | 3000000000               | '3000000000' is not allowed; must be 1 to 10000
@@ -70,7 +70,7 @@ class BrokerConfigTest {
             log.cleanup.policy        | compact,shrink           | must be a comma-separated list of delete or compact, or empty
             log.message.timestamp.type| CreationTime             | must be CreateTime
             process.roles             | controller               | there are no separate controllers
-            log.dir                   | ''                       | must not be empty
+            log.dir                   | ``                       | must not be empty
             listeners                 | SSL://127.0.0.1:9092     | listener SSL uses SSL
             listeners                 | PLAINTEXT://127.0.0.1    | has no port
             listeners                 | PLAINTEXT://fd00::1      | an IPv6 address needs a port too

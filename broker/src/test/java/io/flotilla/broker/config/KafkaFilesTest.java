@@ -156,7 +156,7 @@ class KafkaFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             message.max.bytes=2000000 socket.request.max.bytes=1000000         | is more than socket.request.max.bytes
             message.max.bytes=2000000 queued.max.request.bytes=1000000         | is more than queued.max.request.bytes
             socket.request.max.bytes=2000000 queued.max.request.bytes=1000000  | is more than queued.max.request.bytes

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What holds for every command: usage, help, exit codes and messages. */
 class FlotillaTest extends CommandFixture {
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            ''                                       | Name a command.
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                       | Name a command.
             topik list                               | Did you mean: flotilla topic?
             topic                                    | Say what to do: create, list, describe, explain, alter, trim, delete, restore, verify-remote or verify-table.
             topic create                             | Missing required parameter: 'TOPIC'
