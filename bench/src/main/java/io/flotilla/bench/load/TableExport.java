@@ -153,7 +153,8 @@ public final class TableExport implements AutoCloseable {
     private Figures measure(Copy first, String table, DoubleSupplier cpuSeconds) throws ExecutionException {
         Copy second = awaitCopy(table, cpuSeconds);
         long backlog = records;
-        CompletableFuture<Double> delay = CompletableFuture.supplyAsync(() -> maxDelaySeconds(table, backlog));
+        CompletableFuture<Double> delay =
+                CompletableFuture.supplyAsync(() -> maxDelaySeconds(table, backlog), Thread::startVirtualThread);
         double p99 = produceSteadily();
         double maxDelayIntervals = delay.join() * 1_000 / Lake.COMMIT_INTERVAL_MS;
         return new Figures(first, second, checkedRows(table), maxDelayIntervals, p99);

@@ -31,7 +31,8 @@ final class Throttled {
         otherP99(target, seconds / 2);
         target.onMeasured().begin();
         double alone = otherP99(target, seconds / 2);
-        CompletableFuture<Double> beside = CompletableFuture.supplyAsync(() -> otherP99(target, seconds));
+        CompletableFuture<Double> beside =
+                CompletableFuture.supplyAsync(() -> otherP99(target, seconds), Thread::startVirtualThread);
         long records = (long) seconds * QUOTA_BYTES_PER_SECOND / RECORD_BYTES;
         double mbPerSecond = target.tools()
                 .produce(TOPIC, records, new Sending(RECORD_BYTES, -1, 5, 65_536), CLIENT_ID)

@@ -34,12 +34,14 @@ class OwnProcessesTest {
         // From the other end, so that the two meet.
         Collections.reverse(files);
         CountDownLatch begun = new CountDownLatch(1);
-        CompletableFuture<Void> somebodyElse = CompletableFuture.runAsync(() -> {
-            for (Path file : files) {
-                deleteIfExists(file);
-                begun.countDown();
-            }
-        });
+        CompletableFuture<Void> somebodyElse = CompletableFuture.runAsync(
+                () -> {
+                    for (Path file : files) {
+                        deleteIfExists(file);
+                        begun.countDown();
+                    }
+                },
+                Thread::startVirtualThread);
         assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
 
         OwnProcesses.delete(root);

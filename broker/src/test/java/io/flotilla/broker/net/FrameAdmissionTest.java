@@ -47,7 +47,8 @@ class FrameAdmissionTest extends NettyNetworkFixture {
         large[1] = 7;
         List<byte[]> frames = List.of(content(10, 1), large, content(1, 3), content(LARGE, 4));
         Socket socket = dial();
-        CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> sendAndClose(socket, frames));
+        CompletableFuture<Void> sent =
+                CompletableFuture.runAsync(() -> sendAndClose(socket, frames), Thread::startVirtualThread);
 
         Await.until("the large frame is refused", () -> handler.refused != null);
         assertThat(handler.refused).containsExactly(LARGE, 7);

@@ -46,7 +46,7 @@ final class DiskRemovalTest {
             Cli cli = new Cli(clients);
             cli.out("topic create replicated -p 6 --replication-factor " + brokers);
             cli.out("topic create single -p 12 --replication-factor 1");
-            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> write(clients));
+            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> write(clients), Thread::startVirtualThread);
             try {
                 awaitWrites();
                 assertThat(replicas(old)).anyMatch(name -> name.startsWith("single-"));

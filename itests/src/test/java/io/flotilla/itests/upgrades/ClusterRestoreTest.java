@@ -204,7 +204,8 @@ final class ClusterRestoreTest {
     void aRestoreThatLosesItsBrokerCanBeRepeated() throws Exception {
         fill();
         loseDisk();
-        var interrupted = CompletableFuture.supplyAsync(() -> cli.run("cluster restore --yes"));
+        var interrupted =
+                CompletableFuture.supplyAsync(() -> cli.run("cluster restore --yes"), Thread::startVirtualThread);
         Await.until("the first log is restored", () -> cluster.log(1).contains("restored its log"));
         cluster.kill(1);
         start();

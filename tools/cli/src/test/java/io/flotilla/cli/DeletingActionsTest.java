@@ -495,13 +495,15 @@ class DeletingActionsTest {
                         warning -> {})) {
             member.ensureJoined();
             // It never polls, and so commits nothing.
-            CompletableFuture<Void> heartbeats = CompletableFuture.runAsync(() -> {
-                while (!done.get()) {
-                    member.stayAlive();
-                    member.ensureJoined();
-                    KafkaClient.pause(50);
-                }
-            });
+            CompletableFuture<Void> heartbeats = CompletableFuture.runAsync(
+                    () -> {
+                        while (!done.get()) {
+                            member.stayAlive();
+                            member.ensureJoined();
+                            KafkaClient.pause(50);
+                        }
+                    },
+                    Thread::startVirtualThread);
             try {
                 test.run();
             } finally {

@@ -93,7 +93,8 @@ class VoterRunbooksTest extends CommandFixture {
         must(1, "partition move orders-0 --to 4");
         Await.until("the plan waits", () -> run(1, "cluster replicate") == 0 && out().contains("Wait for the moves"));
 
-        var exitCode = CompletableFuture.supplyAsync(() -> run(1, "cluster replicate --yes --wait"));
+        var exitCode = CompletableFuture.supplyAsync(
+                () -> run(1, "cluster replicate --yes --wait"), Thread::startVirtualThread);
         Await.until("it shows progress", () -> out().contains("of the 1 move in progress"));
         assertThat(brokers.get(1).image().metadataVoters()).containsExactly(1);
         startReady(4);

@@ -40,7 +40,8 @@ public final class Terminal {
     static boolean confirm(String question, InputStream in, PrintStream out, Duration timeout) {
         out.append(Escapes.text(question)).append(" [y/N] ").flush();
         Scanner lines = new Scanner(in, StandardCharsets.UTF_8);
-        String answer = CompletableFuture.supplyAsync(() -> lines.hasNextLine() ? lines.nextLine() : "")
+        String answer = CompletableFuture.supplyAsync(
+                        () -> lines.hasNextLine() ? lines.nextLine() : "", Thread::startVirtualThread)
                 .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         if (answer == null) {

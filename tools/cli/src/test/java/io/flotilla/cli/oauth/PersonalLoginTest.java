@@ -59,7 +59,7 @@ class PersonalLoginTest {
         assertThat(first.get()).isEqualTo("stored");
 
         now = now.plusSeconds(75);
-        CompletableFuture<String> other = CompletableFuture.supplyAsync(second);
+        CompletableFuture<String> other = CompletableFuture.supplyAsync(second, Thread::startVirtualThread);
         assertThat(first.get()).isNotEqualTo("stored").isEqualTo(other.join());
         assertThat(issuer.posted).singleElement().asString().contains("refresh_token=first");
 

@@ -137,15 +137,17 @@ final class ReturnChecks {
         Range range = Range.returned(partition);
         KafkaClient ours = here.client.connectAs(group, here.client.timeoutMs());
         KafkaClient theirs = kafka.client.connectAs(group, kafka.client.timeoutMs());
-        CompletableFuture<Runnable> result = lastComparison.handleAsync((earlier, failure) -> {
-            try (ours;
-                    theirs) {
-                Optional<String> difference = range.difference(ours, theirs, () -> {});
-                return () -> conclude(partition, difference);
-            } catch (ClientException e) {
-                return () -> partition.fail(e);
-            }
-        });
+        CompletableFuture<Runnable> result = lastComparison.handleAsync(
+                (earlier, failure) -> {
+                    try (ours;
+                            theirs) {
+                        Optional<String> difference = range.difference(ours, theirs, () -> {});
+                        return () -> conclude(partition, difference);
+                    } catch (ClientException e) {
+                        return () -> partition.fail(e);
+                    }
+                },
+                Thread::startVirtualThread);
         lastComparison = result;
         return result;
     }

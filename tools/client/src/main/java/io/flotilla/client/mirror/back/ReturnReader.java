@@ -59,7 +59,7 @@ final class ReturnReader {
     void readDuring(List<PendingWrites> wanted, Runnable work) {
         CompletableFuture<Void> reading = wanted.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.runAsync(() -> read(wanted));
+                : CompletableFuture.runAsync(() -> read(wanted), Thread::startVirtualThread);
         try {
             work.run();
             reading.join();
