@@ -90,8 +90,7 @@ public final class LogBackup {
     /** Compaction has read no record from this offset on: those are unstable, or in the active segment. */
     public long compactableOffset() {
         List<Segment> segments = log.state().segments();
-        return Math.min(
-                log.lastStableOffset(), segments.get(segments.size() - 1).baseOffset());
+        return Math.min(log.lastStableOffset(), segments.getLast().baseOffset());
     }
 
     /** Returns a check of whether compaction has changed the log since this call. */
@@ -165,7 +164,7 @@ public final class LogBackup {
                 content = erased;
             }
             List<EpochStart> epochs = prepared.epochs();
-            stored = new Stored(object, epochs.get(epochs.size() - 1).epoch());
+            stored = new Stored(object, epochs.getLast().epoch());
             if (files.replacesOpenFiles()) {
                 objects.put(object.copyKey(), content);
                 return Optional.of(stored);

@@ -257,7 +257,7 @@ public final class RestoreSimulation {
             }
         }
         if (plan.undo() == Undo.ONE_BY_ONE) {
-            operator.healByHand(histories -> histories.get(histories.size() - 1));
+            operator.healByHand(histories -> histories.getLast());
         } else {
             operator.heal();
         }

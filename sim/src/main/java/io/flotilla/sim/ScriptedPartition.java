@@ -33,7 +33,7 @@ final class ScriptedPartition extends ScriptedCluster {
     /** Starts the cluster, and creates the partition. */
     PartitionId createPartition() {
         heal();
-        SimBroker asked = hosts.get(hosts.size() - 1);
+        SimBroker asked = hosts.getLast();
         var replicas = new CreateTopicsRequest.Assignment(
                 0, hosts.stream().map(SimBroker::id).toList());
         var topic = CreateTopicsRequest.Topic.builder()

@@ -76,7 +76,7 @@ public final class FlotillaContainer extends GenericContainer<FlotillaContainer>
     /** Returns {@code bootstrap.servers} for containers on the same {@linkplain #withNetwork network}, by this one's last network alias. */
     public String getNetworkBootstrapServers() {
         List<String> aliases = getNetworkAliases();
-        return aliases.get(aliases.size() - 1) + ":" + NETWORK_PORT;
+        return aliases.getLast() + ":" + NETWORK_PORT;
     }
 
     @Override

@@ -84,7 +84,7 @@ public final class FractionsLoad {
         List<Integer> rates = Boolean.parseBoolean(arguments[5]) ? SMOKE_RATES : RATES;
         try (PacedProducer producer = new PacedProducer(arguments[0], TOPIC, SteadyLoad.RECORD_BYTES, Map.of())) {
             SteadyLoad steady = new SteadyLoad(producer, Jvms.parse(arguments[1]), seconds);
-            steady.warmUp(Math.min(WARM_UP_RATE, rates.get(rates.size() - 1)), warmUp);
+            steady.warmUp(Math.min(WARM_UP_RATE, rates.getLast()), warmUp);
             FractionsLoad load = new FractionsLoad(steady, Math.min(warmUp, MAX_WARM_UP_SECONDS_PER_RATE));
             if (rate == 0) {
                 rate = load.measureHighest(rates, Math.min(seconds, SEARCH_STEP_SECONDS));

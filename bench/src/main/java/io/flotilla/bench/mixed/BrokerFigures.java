@@ -55,7 +55,7 @@ record BrokerFigures(
     }
 
     private static long growth(List<Map<String, Double>> scrapes, String counter) {
-        return Math.round(scrapes.get(scrapes.size() - 1).getOrDefault(counter, 0.0)
-                - scrapes.get(0).getOrDefault(counter, 0.0));
+        return Math.round(
+                scrapes.getLast().getOrDefault(counter, 0.0) - scrapes.get(0).getOrDefault(counter, 0.0));
     }
 }

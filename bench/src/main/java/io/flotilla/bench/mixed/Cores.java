@@ -61,7 +61,7 @@ record Cores(long count, List<Sample> samples) {
     }
 
     private Sample firstFrom(double second) {
-        return samples.stream().filter(s -> s.second() >= second).findFirst().orElse(samples.get(samples.size() - 1));
+        return samples.stream().filter(s -> s.second() >= second).findFirst().orElse(samples.getLast());
     }
 
     /** The loops' times between two samples, with steal as queued time. */

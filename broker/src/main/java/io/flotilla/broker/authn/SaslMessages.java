@@ -99,7 +99,7 @@ public final class SaslMessages {
         String header = text(base64(attribute(parts.get(0), "c=")), MAX_BYTES);
         String nonce = nonce(parts.get(1));
         checkExtensions(parts.subList(2, parts.size() - 1));
-        String proof = attribute(parts.get(parts.size() - 1), "p=");
+        String proof = attribute(parts.getLast(), "p=");
         require(base64(proof).length > 0, "the proof is empty");
         return new ScramFinal(header, nonce, proof, text.substring(0, text.lastIndexOf(',')));
     }

@@ -99,7 +99,7 @@ final class Acquisition {
     }
 
     private int padding(Extent batch) {
-        int distance = bounds.isEmpty() ? 0 : batch.position() - bounds.get(bounds.size() - 1);
+        int distance = bounds.isEmpty() ? 0 : batch.position() - bounds.getLast();
         return distance <= MAX_PADDING_BYTES ? distance : 0;
     }
 
@@ -138,9 +138,9 @@ final class Acquisition {
     private void add(Span span) {
         short deliveries = (short) (span.status().deliveries() + 1);
         long first = span.first();
-        AcquiredRecords last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+        AcquiredRecords last = ranges.isEmpty() ? null : ranges.getLast();
         if (last != null && last.lastOffset() + 1 == first && last.deliveryCount() == deliveries) {
-            first = ranges.remove(ranges.size() - 1).firstOffset();
+            first = ranges.removeLast().firstOffset();
         }
         ranges.add(new AcquiredRecords(first, span.last(), deliveries));
         count += span.size();
@@ -150,7 +150,7 @@ final class Acquisition {
     /** Adds a batch to the response, unless it is in it. */
     private void send(Extent batch) {
         int end = batch.position() + batch.size();
-        int sentEnd = bounds.isEmpty() ? -1 : bounds.get(bounds.size() - 1);
+        int sentEnd = bounds.isEmpty() ? -1 : bounds.getLast();
         if (sentEnd >= 0 && batch.position() - sentEnd <= MAX_PADDING_BYTES) {
             bounds.set(bounds.size() - 1, end);
             bytes += end - sentEnd;

@@ -90,7 +90,7 @@ final class Chunk {
 
     /** Returns the offset after the last batch. */
     long end() {
-        return extents.get(extents.size() - 1).last() + 1;
+        return extents.getLast().last() + 1;
     }
 
     boolean holds(long offset) {

@@ -223,7 +223,7 @@ final class DeadLetterMover {
         }
         writing = false;
         failures = 0;
-        DeadLetter last = letters.get(letters.size() - 1);
+        DeadLetter last = letters.getLast();
         if (letters.size() > 1) {
             singlyThrough = last.offset();
         } else {

@@ -115,7 +115,7 @@ record AzureErrors(
     /** The innermost cause, because the SDK's wrappers only point to it. */
     private static String reason(String server, Throwable failure) {
         List<Throwable> causes = causes(failure);
-        Throwable root = causes.get(causes.size() - 1);
+        Throwable root = causes.getLast();
         String text =
                 oneLine(root.getClass().getSimpleName() + (root.getMessage() == null ? "" : ": " + root.getMessage()));
         if (causes.stream().anyMatch(ConnectException.class::isInstance)) {

@@ -203,7 +203,7 @@ final class AzureObjectStore implements ObjectStore {
                 .take(MAX_REFUSED_DELETES)
                 .collectList());
         if (!failures.isEmpty()) {
-            throw failures.get(failures.size() - 1);
+            throw failures.getLast();
         }
     }
 

@@ -45,7 +45,7 @@ final class KeyScan {
                 .filter(segment -> segment.endOffset() > plan.firstDirtyOffset())
                 .toList();
         long from = dirty.isEmpty() ? end : Math.max(end, dirty.get(0).state().baseOffset());
-        long to = dirty.isEmpty() ? end : dirty.get(dirty.size() - 1).endOffset();
+        long to = dirty.isEmpty() ? end : dirty.getLast().endOffset();
         boolean filters = plan.filtersKeys() && !dirty.isEmpty();
         long memory = plan.keyMapBytes();
         this.segments = filters ? plan.segments() : dirty;

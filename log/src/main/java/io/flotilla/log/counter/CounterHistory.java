@@ -26,7 +26,7 @@ record CounterHistory(long floor, List<Run> runs) {
 
     /** There must be a run. */
     Run lastRun() {
-        return runs.get(runs.size() - 1);
+        return runs.getLast();
     }
 
     boolean endsWith(long run) {

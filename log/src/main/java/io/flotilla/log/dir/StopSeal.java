@@ -80,7 +80,7 @@ final class StopSeal {
         if (segments.isEmpty()) {
             return "none";
         }
-        long newest = segments.get(segments.size() - 1);
+        long newest = segments.getLast();
         try (FileHandle file = files.open(SegmentFiles.log(log, newest), FileSystem.Access.READ)) {
             return newest + ":" + file.size();
         }

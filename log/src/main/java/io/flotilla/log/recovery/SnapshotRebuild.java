@@ -74,7 +74,7 @@ public final class SnapshotRebuild {
                         + INDEX_GAP;
         int term = Math.max(1, firstTerm(base, currentTerm));
         LogState state = new LogState(Snapshots.startingAt(configuration, base, base, index, term, Manifest.EMPTY));
-        long last = present.get(present.size() - 1);
+        long last = present.getLast();
         while (state.active().baseOffset() < last && replayActive(state) && present.contains(state.endOffset())) {
             indexes.seal(state.active());
             state.roll();

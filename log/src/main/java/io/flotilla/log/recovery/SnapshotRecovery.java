@@ -142,8 +142,8 @@ final class SnapshotRecovery {
     }
 
     private boolean hasRolledSince(Snapshot snapshot) {
-        long active = snapshot.segments().get(snapshot.segments().size() - 1).baseOffset();
-        return !present.isEmpty() && present.get(present.size() - 1) > active;
+        long active = snapshot.segments().getLast().baseOffset();
+        return !present.isEmpty() && present.getLast() > active;
     }
 
     /** Returns the state from which a new follower would replay the segments. A state shares its snapshot's parts, hence the copies. */
@@ -225,7 +225,7 @@ final class SnapshotRecovery {
     private List<Snapshot> snapshots(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
         List<Snapshot> good = new ArrayList<>();
         List<Long> indexes = SegmentFiles.numbers(names, SegmentFiles.SNAPSHOT);
-        newestSnapshotIndex = indexes.isEmpty() ? 0 : indexes.get(indexes.size() - 1);
+        newestSnapshotIndex = indexes.isEmpty() ? 0 : indexes.getLast();
         for (int i = indexes.size() - 1; i >= 0 && (good.isEmpty() || !notes.isEmpty()); i--) {
             Path file = SegmentFiles.snapshot(directory, indexes.get(i));
             try {

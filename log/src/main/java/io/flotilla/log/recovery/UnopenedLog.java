@@ -152,7 +152,7 @@ public final class UnopenedLog {
 
     private @Nullable Place knownPlaceBefore(long index) {
         List<SegmentState> segments = snapshot.segments();
-        SegmentState last = segments.get(segments.size() - 1);
+        SegmentState last = segments.getLast();
         Place snapshotEnd = new Place(last.baseOffset(), last.size(), snapshot.index() + 1, snapshot.endOffset());
         Stream<Place> starts = segments.stream()
                 .map(segment -> new Place(segment.baseOffset(), 0, segment.baseIndex(), segment.baseOffset()));

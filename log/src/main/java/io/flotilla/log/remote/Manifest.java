@@ -132,7 +132,7 @@ public record Manifest(
     /** The manifest without the objects that end after an offset. */
     Manifest rewind(long entryIndex, int entryTerm, long offset) {
         List<RemoteObject> kept = below(offset);
-        long end = kept.isEmpty() ? 0 : kept.get(kept.size() - 1).endOffset();
+        long end = kept.isEmpty() ? 0 : kept.getLast().endOffset();
         List<EpochStart> keptEpochs =
                 epochs.stream().filter(start -> start.offset() < end).toList();
         return new Manifest(entryIndex, entryTerm, kept, keptEpochs, end, Math.min(localStartOffset, end));
@@ -151,13 +151,11 @@ public record Manifest(
     private Manifest with(long entryIndex, int entryTerm, ManifestChange.Uploaded uploaded) {
         RemoteObject object = uploaded.object();
         List<RemoteObject> more = new ArrayList<>(objects);
-        Origin last =
-                isEmpty() ? object.origin() : objects.get(objects.size() - 1).origin();
+        Origin last = isEmpty() ? object.origin() : objects.getLast().origin();
         more.add(last.equals(object.origin()) ? object.withOrigin(last) : object);
         List<EpochStart> moreEpochs = new ArrayList<>(epochs);
         for (EpochStart start : uploaded.epochs()) {
-            if (moreEpochs.isEmpty()
-                    || start.epoch() > moreEpochs.get(moreEpochs.size() - 1).epoch()) {
+            if (moreEpochs.isEmpty() || start.epoch() > moreEpochs.getLast().epoch()) {
                 moreEpochs.add(start);
             }
         }

@@ -92,7 +92,7 @@ public interface ObjectStore extends AutoCloseable {
     record Page(List<Listed> objects, boolean hasMore) {
         /** The key after which the next page starts. */
         public String lastKey() {
-            return objects.get(objects.size() - 1).key();
+            return objects.getLast().key();
         }
 
         /**

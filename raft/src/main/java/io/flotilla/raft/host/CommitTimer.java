@@ -134,7 +134,7 @@ final class CommitTimer {
             if (position == NOWHERE) {
                 return;
             }
-            Watch last = pending.remove(pending.size() - 1);
+            Watch last = pending.removeLast();
             if (position < pending.size()) {
                 pending.set(position, last);
                 last.position = position;

@@ -85,7 +85,7 @@ final class FollowerPace implements IntakeBudget.Waiter {
         unreserve(wasBehind && !behind ? reservedBytes : Math.min(reservedBytes, bytes));
         if (!admitted) {
             expectedBytes += bytes;
-            EntryRef last = request.entries().get(request.entries().size() - 1);
+            EntryRef last = request.entries().getLast();
             return AppendRequest.probe(request.term(), last.lastIndex(), last.term(), request.commitIndex());
         }
         releaseAfter(first - 1);

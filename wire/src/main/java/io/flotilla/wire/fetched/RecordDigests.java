@@ -140,7 +140,7 @@ public final class RecordDigests {
             }
         }
         return digests.size() == MAX_PAGE_RECORDS
-                ? digests.get(digests.size() - 1).offset() + 1
+                ? digests.getLast().offset() + 1
                 : Math.max(from, Math.min(batch.nextOffset(), limit));
     }
 

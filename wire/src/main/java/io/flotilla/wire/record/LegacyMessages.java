@@ -78,7 +78,7 @@ final class LegacyMessages {
         try {
             while (end - index < BATCH_BYTES && startsWithMessage(rest)) {
                 Message next = read(rest);
-                if (!next.continues(run.get(run.size() - 1))) {
+                if (!next.continues(run.getLast())) {
                     break;
                 }
                 run.add(next);
@@ -106,7 +106,7 @@ final class LegacyMessages {
             // Format 1 stores relative offsets.
             long base = wrapper.format() == 0
                     ? 0
-                    : wrapper.offset() - inner.get(inner.size() - 1).offset();
+                    : wrapper.offset() - inner.getLast().offset();
             List<Message> run = new ArrayList<>();
             for (Message each : inner) {
                 long timestamp = wrapper.hasLogAppendTime() ? wrapper.timestamp() : each.timestamp();
@@ -117,8 +117,8 @@ final class LegacyMessages {
                         timestamp,
                         each.key(),
                         each.value());
-                if (!run.isEmpty() && !next.continues(run.get(run.size() - 1))) {
-                    if (next.offset() <= run.get(run.size() - 1).offset()) {
+                if (!run.isEmpty() && !next.continues(run.getLast())) {
+                    if (next.offset() <= run.getLast().offset()) {
                         throw malformed();
                     }
                     batches.accept(build(run));

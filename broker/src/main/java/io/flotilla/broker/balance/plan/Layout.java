@@ -112,7 +112,7 @@ final class Layout {
                 || !partition(partition - 1).id().topicId().equals(load.id().topicId())) {
             topics.add(new Topic(partition, nodes.length, ranks(load.preference())));
         }
-        Topic topic = topics.get(topics.size() - 1);
+        Topic topic = topics.getLast();
         topic.end = partition + 1;
         int[] replicas = load.replicas().stream()
                 .mapToInt(id -> Objects.requireNonNull(positions.get(id)))

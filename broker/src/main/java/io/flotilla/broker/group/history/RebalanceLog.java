@@ -58,7 +58,7 @@ public final class RebalanceLog {
         }
 
         Rebalance last() {
-            return recent.get(recent.size() - 1);
+            return recent.getLast();
         }
     }
 
@@ -103,7 +103,7 @@ public final class RebalanceLog {
         }
         RebalanceCause first = RebalanceCause.of(history.last().cause());
         if (first == RebalanceCause.JOINED || first == RebalanceCause.REJOINED) {
-            history.recent.remove(history.recent.size() - 1);
+            history.recent.removeLast();
         }
         append(groupId, history, trigger, members);
     }

@@ -61,7 +61,7 @@ public record Catalog(
                 continue;
             }
             List<Listed> revisions = Listings.current(store, Folders.folderOf(folder.lastKey()), folder);
-            Listed object = revisions.get(revisions.size() - 1);
+            Listed object = revisions.getLast();
             Matcher state = CLUSTER_KEY.matcher(object.key());
             if (state.matches()) {
                 clusters.add(cluster(store, object, state));

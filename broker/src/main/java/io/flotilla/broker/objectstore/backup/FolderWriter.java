@@ -150,7 +150,7 @@ public final class FolderWriter {
             if (store.list(folder, "").objects().isEmpty()) {
                 forget(folder, save);
             }
-        } else if (!isOwn(folder, current.get(current.size() - 1).key())) {
+        } else if (!isOwn(folder, current.getLast().key())) {
             forget(folder, save);
         } else if (deleteAll(store, folder, folder, key -> key.compareTo(save.key()) < 0)
                 && (save.parts() == null || deleteAll(store, folder, ListPart.folder(folder), save::frees))) {

@@ -173,7 +173,7 @@ public final class Folders {
         if (revisions.isEmpty()) {
             return Optional.empty();
         }
-        Listed newest = revisions.get(revisions.size() - 1);
+        Listed newest = revisions.getLast();
         try {
             return Optional.of(read(newest, body -> newest.key().substring(folder.length())));
         } catch (CorruptObjectException e) {

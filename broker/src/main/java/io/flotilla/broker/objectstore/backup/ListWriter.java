@@ -68,10 +68,10 @@ public final class ListWriter {
             throws ObjectStoreException {
         Folders folders = new Folders(store);
         List<Slice> slices = match(objects);
-        Slice last = slices.isEmpty() ? null : slices.get(slices.size() - 1);
+        Slice last = slices.isEmpty() ? null : slices.getLast();
         List<RemoteObject> inline =
                 last != null && last.part() == null && last.objects().size() < maxInline
-                        ? slices.remove(slices.size() - 1).objects()
+                        ? slices.removeLast().objects()
                         : List.of();
         List<ListPart> parts = putParts(folders, revision, joinSmall(slices));
         Set<String> keys = parts.stream()

@@ -56,15 +56,14 @@ public final class Listings {
                 .values();
         return folders.stream()
                 .map(objects -> new Page(
-                        objects,
-                        page.hasMore() && objects.get(objects.size() - 1).key().equals(page.lastKey())))
+                        objects, page.hasMore() && objects.getLast().key().equals(page.lastKey())))
                 .toList();
     }
 
     private static void add(Page page, List<Listed> found) {
         for (Listed object : page.objects()) {
-            if (!found.isEmpty() && !found.get(found.size() - 1).key().contains(Superseded.PREFIX)) {
-                found.remove(found.size() - 1);
+            if (!found.isEmpty() && !found.getLast().key().contains(Superseded.PREFIX)) {
+                found.removeLast();
             }
             found.add(object);
         }

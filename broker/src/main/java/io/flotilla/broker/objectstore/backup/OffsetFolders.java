@@ -57,7 +57,7 @@ public final class OffsetFolders {
         try {
             return revisions.isEmpty()
                     ? List.of()
-                    : readOrNewer(store, revisions.get(revisions.size() - 1)).offsets();
+                    : readOrNewer(store, revisions.getLast()).offsets();
         } catch (CorruptObjectException e) {
             return List.of();
         } catch (ObjectStoreException e) {
@@ -126,7 +126,7 @@ public final class OffsetFolders {
             if (newer.isEmpty()) {
                 throw e;
             }
-            return folders.read(newer.get(newer.size() - 1), OffsetFolders::decode);
+            return folders.read(newer.getLast(), OffsetFolders::decode);
         }
     }
 

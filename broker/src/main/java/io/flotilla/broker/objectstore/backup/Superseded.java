@@ -47,7 +47,7 @@ public final class Superseded {
     /** The revision that was superseded at a time, or else the newest. */
     static Listed choose(List<Listed> folder, long atMs) {
         List<Listed> kept = folder.stream().filter(each -> timeOf(each) != NONE).toList();
-        return nearest(kept, Superseded::timeOf, atMs).orElse(folder.get(folder.size() - 1));
+        return nearest(kept, Superseded::timeOf, atMs).orElse(folder.getLast());
     }
 
     static String name(long nowMs, Revision revision) {

@@ -81,7 +81,7 @@ final class StateTakeover {
         listed.forEach(revision -> times.add(Superseded.timeOf(revision)));
         Optional<Revision> saved = listed.isEmpty()
                 ? Optional.empty()
-                : Revision.ofKey(listed.get(listed.size() - 1).key());
+                : Revision.ofKey(listed.getLast().key());
         if (saved.isEmpty()) {
             return completedFuture(null);
         }
@@ -118,7 +118,7 @@ final class StateTakeover {
         Revision first = context.tier().revision(term, 0);
         return context.call(store -> {
                     Folders folders = new Folders(store);
-                    folders.keep(found.current().get(found.current().size() - 1), saved, nowMs);
+                    folders.keep(found.current().getLast(), saved, nowMs);
                     folders.demote(found.outranking(), first);
                     return nowMs;
                 })

@@ -116,7 +116,7 @@ public final class UnfinishedTransactions {
         long left = bytes;
         for (int i = objects.size() - 1; i >= 0 && left > 0; i--) {
             RemoteObject object = objects.get(i);
-            RemoteObject last = objects.get(objects.size() - 1);
+            RemoteObject last = objects.getLast();
             if (!object.origin().equals(last.origin())
                     || last.uploadedMs() - object.uploadedMs() > MAX_TRANSACTION_MS) {
                 break;

@@ -40,6 +40,6 @@ record Chunk(RemoteObject object, List<Block> blocks) {
     }
 
     private Block last() {
-        return blocks.get(blocks.size() - 1);
+        return blocks.getLast();
     }
 }

@@ -53,7 +53,7 @@ public record ObjectCheck(
         List<Block> piece =
                 rest.stream().takeWhile(block -> block.position() < limit).toList();
         int bytes = reader.blocks(object, piece).remaining();
-        return new ObjectCheck(piece.get(piece.size() - 1).endOffset(), bytes, null);
+        return new ObjectCheck(piece.getLast().endOffset(), bytes, null);
     }
 
     private static ObjectCheck failed(long from, long to, String why) {

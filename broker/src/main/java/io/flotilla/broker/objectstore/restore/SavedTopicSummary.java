@@ -108,7 +108,7 @@ public final class SavedTopicSummary {
         if (base == null || base.objects().isEmpty()) {
             return Optional.empty();
         }
-        Origin origin = base.objects().get(base.objects().size() - 1).origin();
+        Origin origin = base.objects().getLast().origin();
         return Optional.of(new Fork(
                 origin,
                 endOffset - base.endOffset(),

@@ -101,7 +101,7 @@ public record DeletedRange(
 
     /** Continues a sorted list with those elements of another that come after its last. */
     static <T> List<T> extend(List<T> first, List<T> second, ToLongFunction<T> order) {
-        long last = first.isEmpty() ? -1 : order.applyAsLong(first.get(first.size() - 1));
+        long last = first.isEmpty() ? -1 : order.applyAsLong(first.getLast());
         return Stream.concat(first.stream(), second.stream().filter(each -> order.applyAsLong(each) > last))
                 .toList();
     }

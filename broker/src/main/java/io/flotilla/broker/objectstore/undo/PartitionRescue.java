@@ -143,7 +143,7 @@ public final class PartitionRescue {
     private RestorePoint joined(List<String> problems) {
         if (needsDownload) {
             Generation copy = new Generation(startOffset, endOffset, term, objects, 0, 0);
-            long savedMs = objects.get(objects.size() - 1).uploadedMs();
+            long savedMs = objects.getLast().uploadedMs();
             return new RestorePoint(
                     SavedPartition.EMPTY, new SavedGeneration(term, savedMs, copy, true, tieredNonces), problems);
         }

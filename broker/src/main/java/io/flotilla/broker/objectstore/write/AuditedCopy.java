@@ -39,7 +39,7 @@ record AuditedCopy(Leadership leader, PartitionCopy copy) implements PartitionAu
             return missing;
         }
         boolean isKnown = hasLosses();
-        copy.missingKey = missing.get(missing.size() - 1).copyKey();
+        copy.missingKey = missing.getLast().copyKey();
         if (isKnown) {
             return List.of();
         }

@@ -212,7 +212,7 @@ final class CopyUploads implements Job {
 
     private void uploaded(Generation longer) {
         copy.draft = longer;
-        long bytes = longer.objects().get(longer.objects().size() - 1).size();
+        long bytes = longer.objects().getLast().size();
         services.copyRate().record(bytes);
         services.metrics().uploadedBytes.add(bytes);
         services.metrics().uploadedObjects.increment();

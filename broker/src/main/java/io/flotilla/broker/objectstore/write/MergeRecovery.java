@@ -111,7 +111,7 @@ final class MergeRecovery implements Job {
         List<RemoteObject> run = new ArrayList<>();
         for (RemoteObject object :
                 repair.goneBetween(cover.name().baseOffset(), cover.name().endOffset())) {
-            boolean continues = run.isEmpty() || run.get(run.size() - 1).endOffset() == object.baseOffset();
+            boolean continues = run.isEmpty() || run.getLast().endOffset() == object.baseOffset();
             if (continues
                     && object.origin().equals(cover.origin())
                     && cover.name().covers(object.name())) {
@@ -153,7 +153,7 @@ final class MergeRecovery implements Job {
         }
         ObjectMerger merger = new ObjectMerger(
                 run.get(0).baseOffset(), (int) cover.size(), services.settings().objectBytes());
-        long endOffset = run.get(run.size() - 1).endOffset();
+        long endOffset = run.getLast().endOffset();
         merger.add(source, endOffset);
         if (merger.endOffset() != endOffset) {
             return Optional.empty();

@@ -117,13 +117,13 @@ final class Merges implements Job {
             rest = subject.objectsFrom(0);
         }
         rule = current;
-        if (rest.isEmpty() || rest.get(rest.size() - 1).equals(lastSearched)) {
+        if (rest.isEmpty() || rest.getLast().equals(lastSearched)) {
             return List.of();
         }
         MergeRule.Choice choice = current.choose(rest.subList(1, rest.size()), this::mayJoin);
         lastFinished = rest.get(choice.finishedObjects());
         borders.headSet(lastFinished.baseOffset()).clear();
-        lastSearched = choice.run().isEmpty() ? rest.get(rest.size() - 1) : null;
+        lastSearched = choice.run().isEmpty() ? rest.getLast() : null;
         return choice.run();
     }
 

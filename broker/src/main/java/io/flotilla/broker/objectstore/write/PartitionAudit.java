@@ -83,7 +83,7 @@ final class PartitionAudit implements Job {
                 .toList();
         return checkObjects(page).thenCompose(nothing -> {
             if (page.size() == ObjectStore.MAX_KEYS) {
-                nextOffset = page.get(page.size() - 1).endOffset();
+                nextOffset = page.getLast().endOffset();
                 return completedFuture(null);
             }
             return subject.listFolder()

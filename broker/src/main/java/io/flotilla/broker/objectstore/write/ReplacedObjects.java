@@ -33,7 +33,7 @@ final class ReplacedObjects {
 
     /** Whether the last saved list may name replaced objects. */
     boolean awaitsSave() {
-        return !merges.isEmpty() && merges.get(merges.size() - 1).untilMs() == NOT_SAVED;
+        return !merges.isEmpty() && merges.getLast().untilMs() == NOT_SAVED;
     }
 
     /** Notes the save of a list that reflects all merges. */
@@ -60,6 +60,6 @@ final class ReplacedObjects {
     private static boolean isCovered(ObjectName name, List<RemoteObject> live) {
         return !live.isEmpty()
                 && live.get(0).baseOffset() <= name.baseOffset()
-                && name.endOffset() <= live.get(live.size() - 1).endOffset();
+                && name.endOffset() <= live.getLast().endOffset();
     }
 }

@@ -115,7 +115,7 @@ record StoredHistory(
 
     private static Optional<RemoteObject> last(Manifest manifest) {
         List<RemoteObject> objects = manifest.objects();
-        return objects.isEmpty() ? Optional.empty() : Optional.of(objects.get(objects.size() - 1));
+        return objects.isEmpty() ? Optional.empty() : Optional.of(objects.getLast());
     }
 
     /** Whether the store has tiered objects of other histories. Call it on the replica's loop, before the leader's first upload. */

@@ -76,7 +76,7 @@ public final class BoundedHold {
         long maxNanos = TimeUnit.MILLISECONDS.toNanos(maxMs);
         // A longer retention ends the wait of records that are no longer due.
         marks.removeIf(mark -> mark.offset() > dueOffset || mark.offset() <= log.logStartOffset());
-        Mark last = marks.isEmpty() ? null : marks.get(marks.size() - 1);
+        Mark last = marks.isEmpty() ? null : marks.getLast();
         if (last == null || (dueOffset > last.offset() && nowNanos - last.sinceNanos() >= maxNanos / MAX_MARKS)) {
             marks.add(new Mark(dueOffset, nowNanos));
         }

@@ -89,9 +89,6 @@ public final class TableHold {
         }
         List<SegmentInfo> segments = log.segments();
         return compaction.limit(
-                segments.get(segments.size() - 1).baseOffset(),
-                exportedOffset,
-                settings.holdMs(),
-                settings.holdBytes());
+                segments.getLast().baseOffset(), exportedOffset, settings.holdMs(), settings.holdBytes());
     }
 }

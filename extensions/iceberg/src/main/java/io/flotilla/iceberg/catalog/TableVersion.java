@@ -145,7 +145,7 @@ public final class TableVersion implements Tables.Version {
                 .dropWhile(file -> !file.equals(expectedBase))
                 .toList();
         if (bases.size() > 1) {
-            warnOfLostRefs(bases.get(bases.size() - 1), snapshotIds);
+            warnOfLostRefs(bases.getLast(), snapshotIds);
         }
         return true;
     }

@@ -97,7 +97,7 @@ final class AvroCompatibility {
     private boolean readsAt(Object step, Schema reader, Schema writer) {
         path.add(step);
         boolean reads = reads(reader, writer);
-        path.remove(path.size() - 1);
+        path.removeLast();
         return reads;
     }
 
@@ -166,7 +166,7 @@ final class AvroCompatibility {
         };
         if (!reads) {
             while (assumedInOrder.size() > mark) {
-                assumed.remove(assumedInOrder.remove(assumedInOrder.size() - 1));
+                assumed.remove(assumedInOrder.removeLast());
             }
             (trials > 0 ? failed : reported).add(pair);
         }
@@ -211,9 +211,9 @@ final class AvroCompatibility {
                                 + " default value and is missing in the writer's schema",
                         field.name());
             }
-            path.remove(path.size() - 1);
+            path.removeLast();
         }
-        path.remove(path.size() - 1);
+        path.removeLast();
         return all;
     }
 

@@ -92,7 +92,7 @@ final class Comparison {
         budget.spend(STEPS_PER_PAIR + problems.cost());
         if (!problems.isEmpty()) {
             while (assumed.size() > mark) {
-                Pair dropped = assumed.remove(assumed.size() - 1);
+                Pair dropped = assumed.removeLast();
                 results.remove(dropped);
             }
             results.put(pair, problems);

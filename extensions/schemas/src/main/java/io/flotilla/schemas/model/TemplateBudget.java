@@ -36,7 +36,7 @@ public final class TemplateBudget {
         }
         enclosing.add(type);
         T value = members.get();
-        enclosing.remove(enclosing.size() - 1);
+        enclosing.removeLast();
         return value;
     }
 

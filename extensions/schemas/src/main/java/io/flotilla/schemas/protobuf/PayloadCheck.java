@@ -86,7 +86,7 @@ final class PayloadCheck {
             } else {
                 path.add(field);
                 field(in, field, tag);
-                path.remove(path.size() - 1);
+                path.removeLast();
                 if (field.isRequired() && !field.isExtension()) {
                     missing.remove(field);
                 }
@@ -106,11 +106,11 @@ final class PayloadCheck {
         // Each level of Any keeps a copy of its content.
         weight += value.size() / 4;
         if (type != null) {
-            path.add(any.getFields().get(any.getFields().size() - 1));
+            path.add(any.getFields().getLast());
             CodedInputStream in = value.newCodedInput();
             in.enableAliasing(true);
             message(in, type, 0);
-            path.remove(path.size() - 1);
+            path.removeLast();
         }
     }
 

@@ -51,7 +51,7 @@ public final class AbortingCopy implements ObjectStore.Content {
         List<Block> blocks = new ArrayList<>(old.blocks().subList(0, old.blockAt(endOffset)));
         long streamedBytes = blocks.stream().mapToLong(Block::length).sum();
         ByteBuf rest = Unpooled.buffer();
-        if (blocks.isEmpty() || blocks.get(blocks.size() - 1).endOffset() < endOffset) {
+        if (blocks.isEmpty() || blocks.getLast().endOffset() < endOffset) {
             blocks.add(shorten(reader, source, old.blocks().get(blocks.size()), endOffset, rest));
         }
         List<AbortedTransaction> all = Stream.concat(old.aborted().stream(), aborts.stream())

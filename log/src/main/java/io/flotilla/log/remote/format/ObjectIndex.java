@@ -42,12 +42,12 @@ public record ObjectIndex(
     }
 
     public long endOffset() {
-        return blocks.get(blocks.size() - 1).endOffset();
+        return blocks.getLast().endOffset();
     }
 
     /** Bytes of all batches, which is where the index starts. */
     public long dataBytes() {
-        return blocks.get(blocks.size() - 1).endPosition();
+        return blocks.getLast().endPosition();
     }
 
     /** The largest timestamp, or -1. */

@@ -71,7 +71,7 @@ public final class ObjectMerger {
     }
 
     private void add(RecordBatch batch) {
-        if (epochs.isEmpty() || epochs.get(epochs.size() - 1).epoch() != batch.partitionLeaderEpoch()) {
+        if (epochs.isEmpty() || epochs.getLast().epoch() != batch.partitionLeaderEpoch()) {
             epochs.add(new EpochStart(batch.partitionLeaderEpoch(), nextOffset));
         }
         out.writeBytes(batch.buffer(), batch.position(), batch.sizeInBytes());

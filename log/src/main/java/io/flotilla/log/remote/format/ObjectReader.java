@@ -81,8 +81,7 @@ public final class ObjectReader {
             throws ObjectStoreException, CorruptObjectException {
         String key = key(object);
         long start = blocks.get(0).position();
-        ByteBuffer bytes =
-                get(key, start, Math.toIntExact(blocks.get(blocks.size() - 1).endPosition() - start));
+        ByteBuffer bytes = get(key, start, Math.toIntExact(blocks.getLast().endPosition() - start));
         return checked(key, blocks, bytes);
     }
 

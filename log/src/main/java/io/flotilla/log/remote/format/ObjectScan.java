@@ -162,7 +162,7 @@ public final class ObjectScan {
     private List<Piece> read(RemoteObject object, ObjectIndex index, List<Block> blocks, boolean isFirstTry)
             throws ObjectStoreException {
         long from = blocks.get(0).baseOffset();
-        long to = blocks.get(blocks.size() - 1).endOffset();
+        long to = blocks.getLast().endOffset();
         try {
             return List.of(new Piece.Batches(to, reader.blocks(object, blocks), index.abortedBetween(from, to)));
         } catch (IOException e) {

@@ -169,7 +169,7 @@ public final class ObjectWriter {
             nextOffset = plan.fromOffset();
             blockBaseOffset = nextOffset;
         }
-        if (epochs.isEmpty() || epochs.get(epochs.size() - 1).epoch() != epoch) {
+        if (epochs.isEmpty() || epochs.getLast().epoch() != epoch) {
             epochs.add(new EpochStart(epoch, nextOffset));
         }
         if (isSplit) {

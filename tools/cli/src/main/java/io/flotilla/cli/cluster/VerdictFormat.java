@@ -52,7 +52,7 @@ final class VerdictFormat {
     /** Fits a terminal of 80 columns beside the bar. */
     static String line(Verdict verdict) {
         List<Outage> outages = verdict.outages();
-        Outage last = outages.isEmpty() ? null : outages.get(outages.size() - 1);
+        Outage last = outages.isEmpty() ? null : outages.getLast();
         return "%d acked, %s, %s"
                 .formatted(
                         verdict.acknowledged(),

@@ -33,7 +33,7 @@ public final class ClusterGrowth {
      */
     public ClusterGrowth(LocalCluster cluster, int count) {
         this.cluster = cluster;
-        this.template = cluster.brokers().get(cluster.brokers().size() - 1);
+        this.template = cluster.brokers().getLast();
         this.firstId = cluster.highestId() + 1;
         this.count = count;
         Map<String, String> copied = template.config().explicit();

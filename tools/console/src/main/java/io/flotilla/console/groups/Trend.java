@@ -50,6 +50,6 @@ public record Trend(List<Sample> samples) {
     }
 
     private Sample last() {
-        return samples.get(samples.size() - 1);
+        return samples.getLast();
     }
 }

@@ -69,7 +69,7 @@ final class Download implements RecordScan.Visitor {
         RecordBrowser browser = new RecordBrowser(visit.client(), file.topic(), query);
         List<Integer> partitions = Positions.partitions(visit, browser.partitionCount());
         int first = partitions.get(0);
-        int last = partitions.get(partitions.size() - 1);
+        int last = partitions.getLast();
         Position asked = Positions.position(visit, "from");
         Position from = asked instanceof Position.End ? new Position.Start() : asked;
         partition = (int) visit.number("in", first, last).orElse(first);

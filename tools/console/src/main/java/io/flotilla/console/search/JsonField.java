@@ -67,7 +67,7 @@ public final class JsonField {
 
     private static void addNames(List<ByteBuf> forms, String prefix, Set<String> names, int max) {
         if (!forms.isEmpty()) {
-            JsonPaths.walk(JsonPaths.text(forms.get(forms.size() - 1)), "", parser -> {
+            JsonPaths.walk(JsonPaths.text(forms.getLast()), "", parser -> {
                 addNames(parser, prefix, "", names, max);
                 return true;
             });

@@ -67,8 +67,7 @@ record Churn(GroupHistory history, List<Rebalance> evidence) {
     private static List<Rebalance> rounds(List<Rebalance> rebalances) {
         List<Rebalance> rounds = new ArrayList<>();
         for (Rebalance departure : with(rebalances, RebalanceCause::isDeparture)) {
-            if (rounds.isEmpty()
-                    || departure.joinedMs() >= rounds.get(rounds.size() - 1).timeMs()) {
+            if (rounds.isEmpty() || departure.joinedMs() >= rounds.getLast().timeMs()) {
                 rounds.add(departure);
             }
         }
@@ -93,7 +92,7 @@ record Churn(GroupHistory history, List<Rebalance> evidence) {
     }
 
     Rebalance last() {
-        return evidence.get(evidence.size() - 1);
+        return evidence.getLast();
     }
 
     /** The mean time from one round to the next. */

@@ -32,7 +32,7 @@ public record Samples(List<Sample> all) {
         List<Sample> kept = new ArrayList<>(all);
         kept.removeIf(old -> next.atMs() - old.atMs() > MAX_AGE_MS || old.atMs() > next.atMs());
         if (kept.size() > 1 && next.atMs() - kept.get(kept.size() - 2).atMs() < MIN_GAP_MS) {
-            kept.remove(kept.size() - 1);
+            kept.removeLast();
         }
         kept.add(next);
         while (kept.size() > 1 && next.atMs() - kept.get(1).atMs() >= WINDOW_MS) {
@@ -42,7 +42,7 @@ public record Samples(List<Sample> all) {
     }
 
     public Sample last() {
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     public long spanMs() {

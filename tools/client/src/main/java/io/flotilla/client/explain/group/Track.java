@@ -52,7 +52,7 @@ record Track(List<Point> points) {
     }
 
     Point last() {
-        return points.get(points.size() - 1);
+        return points.getLast();
     }
 
     TopicPartition partition() {

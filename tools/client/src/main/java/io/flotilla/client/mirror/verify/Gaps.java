@@ -80,7 +80,7 @@ final class Gaps {
         if (complete) {
             confirm(missing, differences);
         } else if (!missing.isEmpty()) {
-            leftOut.accept(new LeftOut(missing.get(0), missing.get(missing.size() - 1) + 1, Reason.MAYBE_COMPACTED));
+            leftOut.accept(new LeftOut(missing.get(0), missing.getLast() + 1, Reason.MAYBE_COMPACTED));
         }
         findUndeletedKeys(start, differences);
         clear();
@@ -134,7 +134,7 @@ final class Gaps {
 
     /** Reads the records again, because the other side may since have dropped one together with its tombstone. */
     private void confirm(List<Long> missing, Consumer<Difference> differences) {
-        Cursor cursor = new Cursor(other, 0, missing.isEmpty() ? 0 : missing.get(missing.size() - 1) + 1);
+        Cursor cursor = new Cursor(other, 0, missing.isEmpty() ? 0 : missing.getLast() + 1);
         for (long offset : missing) {
             Digest record = cursor.at(offset);
             if (record != null && record.offset() == offset) {
