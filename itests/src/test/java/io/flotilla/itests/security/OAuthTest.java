@@ -46,6 +46,8 @@ final class OAuthTest {
                         "sasl.oauthbearer.expected.issuer",
                                 issuer.issuerUrl("ours").toString(),
                         "sasl.oauthbearer.expected.audience", "flotilla",
+                        // The tokens' admin is the super user, who also has a password.
+                        "sasl.oauthbearer.sub.claim.prefix", "",
                         "group.initial.rebalance.delay.ms", "0",
                         "offsets.topic.num.partitions", "1"));
     }
