@@ -22,7 +22,7 @@ updates:
       interval: weekly
 
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/toolchain]
     schedule:
       interval: weekly
     groups:

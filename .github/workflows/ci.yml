@@ -23,10 +23,8 @@ jobs:
           # Upgrade tests take earlier releases from the history.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/toolchain
         with:
-          distribution: temurin
-          java-version: 25
           cache: maven
       - run: .ci/run
       - if: failure()
@@ -51,10 +49,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/toolchain
         with:
-          distribution: temurin
-          java-version: 25
           cache: maven
       - name: Build, and test the test kit
         run: mvn -B -ntp -pl sim,testkit -am package -Dtest='FlotillaClusterTest,InjectedFaultsTest' -Dsurefire.failIfNoSpecifiedTests=false

@@ -45,10 +45,7 @@ jobs:
           # Upgrade tests take earlier releases from the history.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+      - uses: ./.github/actions/toolchain
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

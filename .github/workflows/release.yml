@@ -27,10 +27,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+      - uses: ./.github/actions/toolchain
       - name: Check that the tag names the version
         run: |
           grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
