@@ -6,6 +6,8 @@ import io.flotilla.itests.harness.Account;
 import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.Program;
 import io.flotilla.itests.harness.SecuredCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -16,7 +18,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class JavaClientVersionsTest {
     @Test
     void theLastOfVersion2(SecuredCluster cluster) throws Exception {
-        tour(cluster, "kafka-2.8", "2.8.2", "classic");
+        tour(
+                cluster,
+                "kafka-2.8",
+                "2.8.2",
+                "classic",
+                "sasl.client.callback.handler.class=io.flotilla.programs.PasswordHandler");
     }
 
     @Test
@@ -29,11 +36,15 @@ final class JavaClientVersionsTest {
         tour(cluster, "kafka-4.3", "4.3.1", "consumer");
     }
 
-    private static void tour(SecuredCluster cluster, String module, String version, String groupProtocol)
+    private static void tour(
+            SecuredCluster cluster, String module, String version, String groupProtocol, String... settings)
             throws Exception {
         Account user = cluster.createUser(module);
-        Command tour = Program.of(module, "io.flotilla.programs.ClientTour")
-                .and(user.file().toString(), user.name(), groupProtocol);
+        Path file = Files.writeString(
+                user.file().resolveSibling(module + "-tour.properties"),
+                user.properties("") + String.join("\n", settings));
+        Command tour =
+                Program.of(module, "io.flotilla.programs.ClientTour").and(file.toString(), user.name(), groupProtocol);
         assertThat(tour.run().orFail().lines())
                 .containsExactly(
                         "version " + version,
