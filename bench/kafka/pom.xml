@@ -29,12 +29,8 @@
   </build>
 
   <profiles>
-    <!-- connect-mirror 4.4.0 does not resolve, and 4.3.1 runs only with the libraries of its own release. -->
     <profile>
       <id>mirrormaker</id>
-      <properties>
-        <kafka.version>4.3.1</kafka.version>
-      </properties>
       <dependencies>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${kafka.version}</version></dependency>
       </dependencies>
@@ -43,7 +39,6 @@
     <profile>
       <id>iceberg-sink</id>
       <properties>
-        <kafka.version>4.3.1</kafka.version>
         <iceberg.version>1.12.0</iceberg.version>
         <aws.version>2.59.7</aws.version>
       </properties>

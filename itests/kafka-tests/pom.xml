@@ -58,7 +58,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait; the optimizing compiler would take their CPU. -->
-          <argLine>-Xmx2g -XX:TieredStopAtLevel=1</argLine>
+          <argLine>-Xmx2g -XX:TieredStopAtLevel=1 ${test.access} -XX:+EnableDynamicAgentLoading</argLine>
           <dependenciesToScan>
             <dependency>org.apache.kafka:kafka-clients-integration-tests</dependency>
           </dependenciesToScan>

@@ -38,7 +38,8 @@ const producer = new Producer({ ...writing, compression: "gzip" });
 await producer.send({ messages: Array.from({ length: RECORDS }, (_, i) => ({ topic: source, key: `key${i}`, value: `value${i}` })) });
 await producer.close();
 
-const copier = new Producer({ ...writing, transactionalId: username });
+// Later versions of AddPartitionsToTxn are meant for brokers, and need a right on the cluster.
+const copier = new Producer({ ...writing, transactionalId: username, apiVersions: { 24: 3 } });
 const aborted = await copier.beginTransaction();
 await aborted.send({ messages: [{ topic: sink, key: "key", value: "aborted" }] });
 await aborted.abort();

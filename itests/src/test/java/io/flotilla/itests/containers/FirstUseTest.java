@@ -1,7 +1,6 @@
 package io.flotilla.itests.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.cli.local.LocalCluster;
@@ -19,10 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's first use, by a user who is not root, through a symlink, in paths with spaces, on this JDK and on 25. */
+/** The README's first use, by a user who is not root, through a symlink, in paths with spaces. */
 @Tag("full")
 final class FirstUseTest {
-    private static final Path THIS_JDK = Path.of(System.getProperty("java.home"));
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
     private static final String STATE = ".local/state/flotilla/cluster";
@@ -46,10 +44,9 @@ final class FirstUseTest {
         Path installation = unpack();
         makeReadOnly(installation);
 
-        firstUse(flotilla(installation, THIS_JDK), user.home().resolve(STATE));
+        firstUse(flotilla(installation), user.home().resolve(STATE));
 
-        assertThat(flotilla(installation, THIS_JDK).and("warm-up").run().errors())
-                .contains("run warm-up as its owner");
+        assertThat(flotilla(installation).and("warm-up").run().errors()).contains("run warm-up as its owner");
     }
 
     @Test
@@ -57,7 +54,7 @@ final class FirstUseTest {
         Path installation = unpack();
         Command.of("chmod", "a+w", installation.toString()).run().orFail();
 
-        firstUse(flotilla(installation, jdk25()), installation.resolve("data/cluster"));
+        firstUse(flotilla(installation), installation.resolve("data/cluster"));
 
         try (Stream<Path> files = Files.list(installation)) {
             assertThat(files.filter(file -> file.toString().endsWith(".archive")))
@@ -69,7 +66,6 @@ final class FirstUseTest {
     /** Clones the last commit, and builds it with an empty Maven repository. */
     @Test
     void aReadOnlyCloneIsBuiltOnceInTheUsersCache() throws IOException {
-        Path jdk25 = jdk25();
         assumeTrue(Files.exists(REPOSITORY.resolve(".git")), "the sources are not in a git repository");
         Path clone = directory.resolve("a clone");
         Command.of("git", "clone", "--depth", "1", REPOSITORY.toUri().toString(), clone.toString())
@@ -82,14 +78,13 @@ final class FirstUseTest {
                     .reading(List.of(mirror.settings()))
                     .run()
                     .orFail();
-            Command version = flotilla(clone, jdk25).and("version").within(BUILD_LIMIT);
+            Command version = flotilla(clone).and("version").within(BUILD_LIMIT);
             assertThat(version.run().orFail().errors())
                     .contains("Building Flotilla (first use)", user.home() + "/.cache/flotilla")
                     .doesNotContain("WARNING");
         }
-        firstUse(flotilla(clone, jdk25), user.home().resolve(STATE));
-        assertThat(flotilla(clone, THIS_JDK).and("version").run().orFail().errors())
-                .isEmpty();
+        firstUse(flotilla(clone), user.home().resolve(STATE));
+        assertThat(flotilla(clone).and("version").run().orFail().errors()).isEmpty();
     }
 
     private void firstUse(Command flotilla, Path cluster) throws IOException {
@@ -121,12 +116,12 @@ final class FirstUseTest {
     }
 
     /** The installation's command, started through a symlink, with the installation as working directory. */
-    private Command flotilla(Path installation, Path jdk) throws IOException {
+    private Command flotilla(Path installation) throws IOException {
         Path link = directory.resolve("flotilla");
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, directory.relativize(installation.resolve("bin/flotilla")));
         return user.command(
-                        "JAVA_HOME=" + jdk,
+                        "JAVA_HOME=" + System.getProperty("java.home"),
                         "MAVEN_OPTS=-XX:TieredStopAtLevel=1 -Duser.home=" + mavenHome(),
                         "FLOTILLA_BOOTSTRAP=127.0.0.1:" + port,
                         link.toString())
@@ -149,18 +144,5 @@ final class FirstUseTest {
 
     private static void makeReadOnly(Path tree) {
         Command.of("chmod", "-R", "a=rX", tree.toString()).run().orFail();
-    }
-
-    private static Path jdk25() {
-        String given = System.getenv("FLOTILLA_JDK_25");
-        if (given != null) {
-            return Path.of(given);
-        }
-        List<String> releases = Command.of("sh", "-c", "grep -ls '^JAVA_VERSION=\"25' /usr/lib/jvm/*/release")
-                .run()
-                .lines();
-        return releases.isEmpty()
-                ? abort("there is no JDK 25 in /usr/lib/jvm; set FLOTILLA_JDK_25")
-                : Path.of(releases.get(0)).getParent();
     }
 }

@@ -19,13 +19,12 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 
-/** Microsoft's emulator of Azure Blob Storage on loopback, with one account and one container. FLOTILLA_NODE names a Node.js 24 for it. */
+/** Microsoft's emulator of Azure Blob Storage on loopback, with one account and one container. */
 public final class Azurite implements AutoCloseable {
     public static final String ACCOUNT = "testaccount";
     public static final String CONTAINER = "flotilla";
     public static final String KEY = "bWFkZS11cC1rZXktZm9yLXRlc3Rz";
 
-    private static final String NODE = System.getenv().getOrDefault("FLOTILLA_NODE", "node");
     private static final Path SCRIPT = Path.of("target/clients/azurite/node_modules/azurite/dist/src/blob/main.js");
 
     private final int port = FreePorts.find(1)[0];
@@ -34,7 +33,7 @@ public final class Azurite implements AutoCloseable {
     private String scheme = "http";
 
     private Azurite(Path directory) throws IOException {
-        command = Command.of("env", "AZURITE_ACCOUNTS=" + ACCOUNT + ":" + KEY, NODE, "" + SCRIPT.toAbsolutePath())
+        command = Command.of("env", "AZURITE_ACCOUNTS=" + ACCOUNT + ":" + KEY, "node", "" + SCRIPT.toAbsolutePath())
                 .and("--blobHost", "127.0.0.1", "--blobPort", "" + port, "--disableTelemetry", "--silent")
                 .in(directory);
         process = new Background(command, directory.resolve("azurite.log"));
@@ -42,11 +41,8 @@ public final class Azurite implements AutoCloseable {
 
     /** Starts a server in a new directory. Skips the test if Azurite is missing. */
     public static Azurite start(Path directory) throws IOException {
-        assumeTrue(
-                Files.exists(SCRIPT)
-                        && Command.of(NODE, "-e", "process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)")
-                                .works(),
-                "Azurite is missing, or FLOTILLA_NODE is too old for it; .ci/run --part tiering installs both");
+        InstalledClients.assumeNode();
+        assumeTrue(Files.exists(SCRIPT), "Azurite is missing; .ci/run --part tiering installs it");
         Azurite server = new Azurite(Files.createDirectories(directory));
         try {
             server.awaitListening();

@@ -21,10 +21,15 @@ public final class InstalledClients {
         assumeTrue(Command.of("kcat", "-V").works(), "kcat is not installed; on Debian: apt-get install kcat");
     }
 
-    public static void assumeKafkaJs() throws IOException {
+    public static void assumeNode() {
         assumeTrue(
-                Command.of("node", "--version").works(),
-                "Node.js is not installed; on Debian: apt-get install nodejs npm");
+                Command.of("node", "-e", "process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)")
+                        .works(),
+                "Node.js 26 or newer is not on the PATH");
+    }
+
+    public static void assumeKafkaJs() throws IOException {
+        assumeNode();
         Files.createDirectories(KAFKAJS_HOME);
         copy("package.json");
         copy("kafkajs_client.js");
