@@ -171,7 +171,8 @@ final class KeycloakTest {
         Path file = Files.writeString(dir.resolve("link.properties"), recipe("Log in as a service", 0));
         admin.cli().out("topic create ticks --partitions 1");
         admin.cli()
-                .out("acl create --user sso:service-account-billing --operation read,describe_configs --topic ticks");
+                .out("acl create --user sso:service-account-billing --topic ticks"
+                        + " --operation read,describe_configs,alter_configs");
         Command.Result check = flotilla(
                         "mirror check --topics ticks --source " + broker.site().address() + " --source-config " + file)
                 .run();
