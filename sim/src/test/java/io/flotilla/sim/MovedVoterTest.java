@@ -155,12 +155,17 @@ class MovedVoterTest {
         cluster.network.blockResponses(SimBroker.host(leader), SimBroker.host(4));
         SimBroker broker = cluster.add(CalmCluster.VOTERS.replace(SimBroker.host(leader), "10.0.0.9"));
         cluster.runUntil(() -> cluster.image(leader).brokers().containsKey(broker.id()));
-        cluster.run(5_000);
+        cluster.run(1_000);
         assertThat(broker.isReady()).isFalse();
         assertThat(broker.broker().health().problems())
                 .contains("cannot reach these metadata voters: broker " + leader + " at 10.0.0.9:9092")
                 .anyMatch(
                         problem -> problem.contains("cannot reach each other: check controller.quorum.voters of both"));
+
+        cluster.runUntil(broker::isReady);
+        assertThat(cluster.leaderOf(METADATA))
+                .as("a voter that it reaches has taken over")
+                .isNotEqualTo(leader);
     }
 
     private void assertThatOriginalReturns() {

@@ -102,7 +102,8 @@ public final class BackupCluster {
         put(key, null);
         for (int i = 0; records().stream().anyMatch(record -> record.contains(" " + key + "=")); i++) {
             assertThat(i).isLessThan(60);
-            put("filler", "x");
+            // Replicas compact at their own pace, so a repeated key would make their records differ.
+            put("filler" + tier.log().logEndOffset(), "x");
             cluster.run(500);
         }
     }

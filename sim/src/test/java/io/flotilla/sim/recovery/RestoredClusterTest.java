@@ -323,6 +323,9 @@ class RestoredClusterTest {
     @Test
     void theMetadataContinuesFromALearnerWithTheNewestSnapshot() {
         begin(4);
+        // Its votes sync the commit marks, which a kernel would write back soon. Without them, no voter would know the
+        // learner's address.
+        cluster.createTopic("old", 1, 2, 3);
         snapshotInTurn(1, 2, 3);
         cluster.createTopic("young", 4);
         put("young", "key", "value");
