@@ -213,11 +213,11 @@ class CommandLineTest {
         // Stands for the JVM that prepares: it has written something when the script is told to end.
         program("jdk/bin/java", """
                 for option; do
-                  case $option in -XX:ArchiveClassesAtExit=*) echo half >"${option#*=}" ;; esac
+                  case $option in -XX:AOTCacheOutput=*) echo half >"${option#*=}" ;; esac
                 done
                 kill -TERM $PPID
                 exec sleep 60""");
-        Files.writeString(dir.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(dir.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         Done ended = run(withFakes("FLOTILLA_OPTS=", "start"), "");
         assertThat(ended.exitCode()).isNotZero();
         try (Stream<Path> files = Files.list(home)) {

@@ -44,6 +44,6 @@ record Jar(Path path) {
     }
 
     private JarFile open() throws IOException {
-        return new JarFile(path.toFile(), false, JarFile.OPEN_READ, Runtime.Version.parse("17"));
+        return new JarFile(path.toFile(), false, JarFile.OPEN_READ, Runtime.Version.parse("25"));
     }
 }
