@@ -60,6 +60,8 @@ final class FixtureTest {
             if (formatVersion < FormatGate.FLOOR) {
                 properties.put("offline.upgrade.format", String.valueOf(FormatGate.FLOOR));
             }
+            // A week after a fixture was made, a snapshot would delete the old records that the last checks read.
+            properties.put("metadata.log.max.snapshot.interval.ms", "0");
             SchemaFixture schemas = new SchemaFixture();
             if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
                 properties.putAll(schemas.properties());
