@@ -1,5 +1,6 @@
 package io.flotilla.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -57,6 +58,25 @@ class ClientFilesTest {
                 .contains("shared.news")
                 .doesNotContain("warning");
         assertThat(kcat(dir.resolve("bob.properties")).lines()).containsExactlyInAnyOrder("a", "b", "c");
+    }
+
+    @Test
+    void aByteOrderMarkChangesNoPassword() throws IOException {
+        Files.writeString(dir.resolve("marked"), "\ufeffpässwörd à\r\n");
+        cluster.admin("user create dora --password-file DIR/marked --out DIR/dora.properties --format librdkafka");
+        Path file = dir.resolve("dora.properties");
+        assertThat(file).content(UTF_8).contains("sasl.password=pässwörd à\n");
+
+        Files.writeString(file, "\ufeff" + Files.readString(file));
+        assertThat(cluster.run("dora", "topic list").text()).contains("shared.news");
+    }
+
+    @Test
+    void aPasswordFileInAnotherEncodingIsRefused() throws IOException {
+        Files.writeString(dir.resolve("latin"), "pässword\n", ISO_8859_1);
+        assertThat(cluster.run("admin", "user create erin --password-file DIR/latin")
+                        .text())
+                .contains("is not UTF-8");
     }
 
     @Test

@@ -25,6 +25,10 @@ public final class PropertyFile {
     /** That of UTF-8, read as Latin-1. Files that were joined have several. */
     private static final Pattern BYTE_ORDER_MARKS = Pattern.compile("^(?:\\s*\\xef\\xbb\\xbf)++");
 
+    /** The names that only librdkafka has, and whose values it reads in UTF-8 without escapes. */
+    private static final Pattern LIBRDKAFKA_UTF_8 =
+            Pattern.compile("\\s*(sasl\\.(username|password)|ssl\\.(ca|certificate|key)\\.location)\\s*=");
+
     /** A character of UTF-8 beyond ASCII, read as Latin-1. */
     private static final Pattern UTF_8_SEQUENCE =
             Pattern.compile("[\\xc2-\\xdf][\\x80-\\xbf]|[\\xe0-\\xf4][\\x80-\\xbf]{2}");
@@ -82,6 +86,10 @@ public final class PropertyFile {
         boolean continued = false;
         for (String raw : lines) {
             String unmarked = BYTE_ORDER_MARKS.matcher(raw).replaceFirst("");
+            if (!continued && LIBRDKAFKA_UTF_8.matcher(unmarked).lookingAt()) {
+                checked.add(unmarked);
+                continue;
+            }
             String line = TextLines.trim(unmarked);
             boolean isComment = !continued && comment(line);
             if (!isComment && UTF_8_SEQUENCE.matcher(unmarked).find()) {
@@ -97,7 +105,7 @@ public final class PropertyFile {
 
     /**
      * Reads a Kafka client's file as Kafka's tools do, so that a password keeps its meaning: in Latin-1, and the last entry of a name
-     * wins. A file whose byte order mark declares UTF-8 is checked as a broker's is. Throws {@link UnreadableFileException}.
+     * wins. A file whose byte order mark declares UTF-8 is checked as a broker's is, except for librdkafka's own names. Throws {@link UnreadableFileException}.
      */
     public static Map<String, Entry> readClient(Path file) throws IOException {
         List<String> lines = TextLines.latin1(Files.readAllBytes(file), file.toString());

@@ -17,6 +17,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -171,6 +172,8 @@ public final class UserCommand implements Runnable {
         if (file != null) {
             try (BufferedReader reader = Files.newBufferedReader(file)) {
                 password = reader.readLine();
+            } catch (CharacterCodingException e) {
+                throw usage("--password-file: " + file + " is not UTF-8; save it as UTF-8");
             }
         } else if (console != null && console.isTerminal()) {
             char[] typed = console.readPassword("Password: ");
@@ -178,7 +181,9 @@ public final class UserCommand implements Runnable {
         } else {
             password = new BufferedReader(new InputStreamReader(in, UTF_8)).readLine();
         }
-        if (password == null || password.isEmpty()) {
+        // Editors and PowerShell put a byte order mark first, which nobody could type at a login.
+        password = password == null ? "" : password.replaceFirst("^\\ufeff", "");
+        if (password.isEmpty()) {
             throw usage("The password is empty. Give it on the standard input or with --password-file, or let --out"
                     + " generate one.");
         }
