@@ -60,7 +60,9 @@ final class StoredTopics {
         Await.untilAsserted(() -> assertThat(cli.out("backup status"))
                 .containsPattern(SAVED + " +caught up")
                 .containsPattern(TIERED + " +caught up"));
-        Await.untilAsserted(() -> cli.out("backup verify"));
+        for (String topic : List.of(SAVED, TIERED)) {
+            Await.untilAsserted(() -> cli.out("backup verify " + topic));
+        }
         Await.untilAsserted(() -> {
             JsonNode comparison = cli.json("topic verify-table " + EXPORTED);
             assertThat(comparison.findValues("equal").stream()
