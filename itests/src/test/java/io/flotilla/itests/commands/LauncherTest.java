@@ -65,6 +65,33 @@ final class LauncherTest {
     }
 
     @Test
+    void warmUpReplacesTheArchiveOfAFirstStartOrSaysWhyNot() throws IOException {
+        write("tools/release", "JAVA_VERSION=\"25.0.2\"\n");
+        write("tools/bin/java", """
+                #!/bin/sh
+                if [ -e broken ]; then echo 'No space left on device'; exit 1; fi
+                for option; do
+                  case $option in
+                    -XX:AOTCacheOutput=*) echo "$@" > "${option#*=}" ;;
+                    -XX:AOTCache=*) cat "${option#*=}" ;;
+                  esac
+                done
+                """);
+        write("lib/a.jar", "");
+        flotilla("linux-gnu", "start").orFail();
+
+        write("broken", "");
+        Command.Result failed = flotilla("linux-gnu", "warm-up");
+        Files.delete(home.resolve("broken"));
+        assertThat(failed.exit()).isOne();
+        assertThat(failed.errors()).contains("No space left on device", "the training run failed");
+        assertThat(version()).contains("warm-up").doesNotContain("--method-profiles");
+
+        flotilla("linux-gnu", "warm-up").orFail();
+        assertThat(flotilla("linux-gnu", "start").orFail().output()).contains("--method-profiles");
+    }
+
+    @Test
     void aCheckoutBuildsOnceAndShowsItsProgress() throws IOException {
         checkoutWithMaven("""
                 echo '[INFO] Building Flotilla: wire 1.0     [2/12]'
