@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.flotilla</groupId>
     <artifactId>flotilla</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
   </parent>
   <artifactId>wire</artifactId>
   <name>Flotilla: wire</name>

@@ -32,7 +32,7 @@
     <dependency>
       <groupId>io.flotilla</groupId>
       <artifactId>flotilla-testkit</artifactId>
-      <version>0.8.0</version>
+      <version>0.9.0</version>
       <scope>test</scope>
     </dependency>
 
