@@ -4,6 +4,7 @@
  * Writes go to the page cache at full speed. A sync sends the file's new bytes to the device, taking turns with other I/O, and then
  * waits for the latency. Reads do the same, unless the file was written or the block read within cache_s.
  * Each takes one I/O per 256 KiB, and at least one. It occupies the device for its bytes or for its I/Os, whichever takes longer.
+ * Until stalled_until_ns, on CLOCK_MONOTONIC, writes and syncs wait. Writes to mapped files do not.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -20,7 +21,7 @@
 #include <time.h>
 #include <unistd.h>
 
-struct control { int64_t latency_us, bytes_per_s, bytes_written, bytes_read, cache_s, iops; };
+struct control { int64_t latency_us, bytes_per_s, bytes_written, bytes_read, cache_s, iops, stalled_until_ns; };
 enum { FDS = 1 << 20, BLOCK = 64 << 10, IO_BYTES = 256 << 10, CACHE_SLOTS = 1 << 20 };
 /* A thread that wakes late may make up for this much. More would hide the time for which the broker leaves the device idle. */
 static const int64_t SLACK_NS = 150000;
@@ -73,6 +74,10 @@ static void transfer(int64_t bytes, volatile int64_t *counter) {
     ADD(*counter, bytes);
 }
 
+static void await_stall(int fd) {
+    if (is_slow(fd)) sleep_until(control->stalled_until_ns);
+}
+
 static ssize_t after_write(int fd, ssize_t n) {
     if (n > 0 && is_slow(fd)) ADD(dirty[fd], n);
     return n;
@@ -95,6 +100,7 @@ static ssize_t after_read(int fd, int64_t at, ssize_t n) {
 }
 
 static int slow_sync(int fd) {
+    await_stall(fd);
     transfer(__atomic_exchange_n(&dirty[fd], 0, __ATOMIC_RELAXED), &control->bytes_written);
     return 0;
 }
@@ -120,9 +126,9 @@ ssize_t sendfile64(int to, int fd, off64_t *at, size_t n) {
 
 ssize_t sendfile(int to, int fd, off_t *at, size_t n) { return sendfile64(to, fd, at, n); }
 ssize_t pread64(int fd, void *b, size_t n, off64_t at) { REAL(pread64); return after_read(fd, at, real(fd, b, n, at)); }
-ssize_t write(int fd, const void *b, size_t n) { REAL(write); return after_write(fd, real(fd, b, n)); }
-ssize_t writev(int fd, const struct iovec *v, int n) { REAL(writev); return after_write(fd, real(fd, v, n)); }
-ssize_t pwrite64(int fd, const void *b, size_t n, off64_t at) { REAL(pwrite64); return after_write(fd, real(fd, b, n, at)); }
+ssize_t write(int fd, const void *b, size_t n) { REAL(write); await_stall(fd); return after_write(fd, real(fd, b, n)); }
+ssize_t writev(int fd, const struct iovec *v, int n) { REAL(writev); await_stall(fd); return after_write(fd, real(fd, v, n)); }
+ssize_t pwrite64(int fd, const void *b, size_t n, off64_t at) { REAL(pwrite64); await_stall(fd); return after_write(fd, real(fd, b, n, at)); }
 int fsync(int fd) { REAL(fsync); return is_slow(fd) ? slow_sync(fd) : real(fd); }
 int fdatasync(int fd) { REAL(fdatasync); return is_slow(fd) ? slow_sync(fd) : real(fd); }
 int close(int fd) { REAL(close); if (is_slow(fd)) slow[fd] = 0; return real(fd); }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory. One system runs at a time, and is warmed up until its figure stops improving."
                     + " Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes 90 to 120 minutes on two cores. It needs a source checkout and kcat; modelled volumes and lines also need gcc."
+                    + " takes 90 to 120 minutes on two cores. It needs a source checkout, kcat and gcc."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -57,7 +57,7 @@ public final class BenchCommand implements ExtraCommand {
                             + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, highest_rate, services_50,"
                             + " sync_producer, follower_reads, keyed_50, fan_out_100, pipeline_tls, replay, replay_keyed, replay_tls, lagging_readers,"
                             + " transactions_1, transactions_16, share_8, quiet_wait, quota, event_loops, idle_1000, rebalance_200, crash_start, failover, tls_1k,"
-                            + " volume_16k, volume_2k, long_line, round_trips, partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
+                            + " stalling_disk, volume_16k, volume_2k, long_line, round_trips, partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
                             + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need). quiet_wait plays one seed of `flotilla bench mixed`.")
     private String workloads = Plan.STANDARD;
 
@@ -103,7 +103,7 @@ public final class BenchCommand implements ExtraCommand {
             names = "--part",
             paramLabel = "NAME",
             description = "The part of the page to rewrite; a new part is added at the end (default: comparison,"
-                    + " or write-caching where flotilla-write-caching is measured).")
+                    + " or write-caching where --systems names flotilla-write-caching).")
     private String part;
 
     @Option(

@@ -36,7 +36,8 @@ final class CommonOptions {
             description =
                     "Comma-separated systems to measure: flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync,"
                             + " bare-durable"
-                            + " (default: flotilla,kafka for a comparison; otherwise flotilla).")
+                            + " (default: flotilla,kafka for a comparison, to which the standard plan adds kafka-fsync and"
+                            + " flotilla-write-caching for three workloads; otherwise flotilla).")
     private String systems;
 
     @Option(
@@ -182,7 +183,15 @@ final class CommonOptions {
 
     /** The systems that the standard plan adds, unless the user has named systems. */
     List<SystemUnderTest> references() {
-        return systems == null && other != null ? List.of(SystemUnderTest.FLOTILLA_OTHER) : List.of();
+        if (systems != null) {
+            return List.of();
+        }
+        List<SystemUnderTest> references =
+                new ArrayList<>(List.of(SystemUnderTest.KAFKA_FSYNC, SystemUnderTest.FLOTILLA_WRITE_CACHING));
+        if (other != null) {
+            references.add(SystemUnderTest.FLOTILLA_OTHER);
+        }
+        return references;
     }
 
     /** The parent of the temporary directory; null for the system's own place. */

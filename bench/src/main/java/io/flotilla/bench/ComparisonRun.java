@@ -51,7 +51,7 @@ final class ComparisonRun {
         this.systems.addAll(plan.references());
         this.plan = plan;
         this.rounds = rounds;
-        this.part = part == null ? suggestedPart(systems) : part;
+        this.part = part == null ? suggestedPart() : part;
     }
 
     /** Makes {@link #run} measure only what a saved comparison lacks, and the workloads in {@code again}. */
@@ -136,8 +136,10 @@ final class ComparisonRun {
     }
 
     /** What does not sync is told apart from what does. */
-    private static String suggestedPart(List<SystemUnderTest> systems) {
-        return systems.contains(SystemUnderTest.FLOTILLA_WRITE_CACHING) ? "write-caching" : ComparisonReport.MAIN_PART;
+    private String suggestedPart() {
+        return options.systems("flotilla,kafka").contains(SystemUnderTest.FLOTILLA_WRITE_CACHING)
+                ? "write-caching"
+                : ComparisonReport.MAIN_PART;
     }
 
     private String command() {
@@ -145,7 +147,7 @@ final class ComparisonRun {
                 ? ""
                 : " --workloads "
                         + plan.workloads().stream().map(Workload::option).collect(Collectors.joining(","));
-        String place = part.equals(suggestedPart(systems)) ? "" : " --part " + part;
+        String place = part.equals(suggestedPart()) ? "" : " --part " + part;
         return "bin/flotilla bench " + options.text() + " --rounds " + rounds + names + place;
     }
 

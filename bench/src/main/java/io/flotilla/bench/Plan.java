@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * running each only where, and as often as, the report needs it.
  *
  * @param workloads in the order in which they run
- * @param references systems that the standard plan adds for one comparison each
+ * @param references systems that the standard plan adds for a few workloads each
  */
 @NullMarked
 record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> references) {
@@ -25,12 +25,16 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
             Workload.SYNC_PRODUCER,
             Workload.FOLLOWER_READS,
             Workload.KEYED_50,
-            Workload.FAN_OUT_100,
-            Workload.PIPELINE_TLS,
             Workload.REPLAY,
             Workload.REPLAY_KEYED,
             Workload.TRANSACTIONS_16,
-            Workload.FAILOVER);
+            Workload.FAILOVER,
+            Workload.STALLING_DISK);
+
+    /** Also run with the other system's guarantee: Kafka with syncs, and Flotilla without. */
+    private static final Set<Workload> AT_BOTH_GUARANTEES =
+            EnumSet.of(Workload.STEADY_6K, Workload.HIGHEST_RATE, Workload.SYNC_PRODUCER);
+
     private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
 
     /** The gap varies threefold from kill to kill. */
@@ -45,7 +49,7 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
         if (named.contains(SystemUnderTest.BARE_DURABLE)) {
             all.addAll(BESIDE_THE_FLOOR);
         }
-        if (!references.isEmpty()) {
+        if (references.contains(SystemUnderTest.FLOTILLA_OTHER)) {
             all.add(Workload.PARTITIONS_10K);
         }
         return new Plan(List.copyOf(all), true, references);
@@ -74,7 +78,9 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
 
     private boolean isNeeded(Workload workload, SystemUnderTest system) {
         if (references.contains(system)) {
-            return workload == Workload.PARTITIONS_10K;
+            return system == SystemUnderTest.FLOTILLA_OTHER
+                    ? workload == Workload.PARTITIONS_10K
+                    : AT_BOTH_GUARANTEES.contains(workload);
         }
         return !system.isKafka() || BESIDE_KAFKA.contains(workload);
     }

@@ -110,12 +110,22 @@ class BenchCommandTest {
                         Workload.SYNC_PRODUCER,
                         Workload.FOLLOWER_READS,
                         Workload.KEYED_50,
-                        Workload.FAN_OUT_100,
-                        Workload.PIPELINE_TLS,
                         Workload.REPLAY,
                         Workload.REPLAY_KEYED,
                         Workload.TRANSACTIONS_16,
-                        Workload.FAILOVER);
+                        Workload.FAILOVER,
+                        Workload.STALLING_DISK);
+    }
+
+    @Test
+    void theStandardPlanRunsThreeWorkloadsAtTheOtherSystemsGuarantee() {
+        List<SystemUnderTest> variants = List.of(SystemUnderTest.KAFKA_FSYNC, SystemUnderTest.FLOTILLA_WRITE_CACHING);
+        Plan plan = Plan.standardWith(List.of(), variants);
+
+        assertThat(plan.workloads()).isEqualTo(workloads(plan, SystemUnderTest.KAFKA));
+        assertThat(variants)
+                .allSatisfy(system -> assertThat(workloads(plan, system))
+                        .containsExactly(Workload.STEADY_6K, Workload.HIGHEST_RATE, Workload.SYNC_PRODUCER));
     }
 
     @Test
@@ -125,7 +135,7 @@ class BenchCommandTest {
         assertThat(workloads(plan, SystemUnderTest.KAFKA)).isEqualTo(plan.workloads());
         assertThat(plan.byCluster())
                 .hasSize(3)
-                .contains(List.of(Workload.PIPELINE_TLS), List.of(Workload.TRANSACTIONS_16));
+                .contains(List.of(Workload.STALLING_DISK), List.of(Workload.TRANSACTIONS_16));
     }
 
     @Test

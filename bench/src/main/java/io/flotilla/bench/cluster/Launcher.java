@@ -58,7 +58,7 @@ final class Launcher {
             String own = ServerProperties.of(system, id, clientPorts(), ports(1), data(id));
             if (hardware != null) {
                 hardware.add(id, ports(3).get(id - 1), ports(2).get(id - 1));
-                own = ServerProperties.behindProxies(own, id, ports(2), ports(3));
+                own = ServerProperties.behindProxies(system, own, id, ports(2), ports(3));
             }
             Files.writeString(
                     properties(id), editor.edit(id, programs.security().apply(system, own), sparePorts(id)));

@@ -28,6 +28,7 @@ public final class ModelledHardware {
 
     // Only in the volume's.
     private static final int IOPS = 5;
+    private static final int STALLED_UNTIL_NANOS = 6;
 
     private final Programs programs;
     private final Path directory;
@@ -76,6 +77,12 @@ public final class ModelledHardware {
     public void setVolumes(long bytesPerSecond, int iops, Duration sync) {
         volumes.forEach(control -> control.put(IOPS, iops));
         set(volumes, bytesPerSecond, sync);
+    }
+
+    /** Makes a broker's volume hold its writes and syncs for so long, and returns at once. Any thread may call it. */
+    public void stallVolume(int id, Duration duration) {
+        // On Linux, System.nanoTime reads the clock that the volume reads.
+        volumes.get(id - 1).put(STALLED_UNTIL_NANOS, System.nanoTime() + duration.toNanos());
     }
 
     /** The bandwidth is that into each broker. */

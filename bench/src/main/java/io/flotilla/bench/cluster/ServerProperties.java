@@ -36,16 +36,21 @@ final class ServerProperties {
                 """.formatted(id, data.toString().replace("\\", "\\\\"), id) + own + variant;
     }
 
-    /** Changes a Flotilla broker's properties so that its peers connect through a proxy, and clients do not. */
-    static String behindProxies(String properties, int id, List<Integer> peerPorts, List<Integer> proxyPorts) {
-        String listeners = """
-                $0,PEER://127.0.0.1:%d
-                advertised.$0,PEER://127.0.0.1:%d
-                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PEER:PLAINTEXT
-                inter.broker.listener.name=PEER""".formatted(peerPorts.get(id - 1), proxyPorts.get(id - 1));
-        return properties
-                .replaceFirst("(?m)^listeners=.*", listeners)
-                .replaceFirst("(?<=quorum.voters=).*", voters(proxyPorts));
+    /** Changes a broker's properties so that its peers connect through a proxy. Clients and Kafka's controllers do not. */
+    static String behindProxies(
+            SystemUnderTest system, String properties, int id, List<Integer> peerPorts, List<Integer> proxyPorts) {
+        String peer = ",PEER://127.0.0.1:" + peerPorts.get(id - 1);
+        String proxy = ",PEER://127.0.0.1:" + proxyPorts.get(id - 1);
+        String proxied = system.isKafka()
+                ? properties
+                        .replaceFirst("(?m)^listeners=.*", "$0" + peer)
+                        .replaceFirst("(?m)^advertised.listeners=.*", "$0" + proxy)
+                        .replaceFirst("(?m)^listener.security.protocol.map=.*", "$0,PEER:PLAINTEXT")
+                : properties
+                                .replaceFirst("(?m)^listeners=.*", "$0" + peer + "\nadvertised.$0" + proxy)
+                                .replaceFirst("(?<=quorum.voters=).*", voters(proxyPorts))
+                        + "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PEER:PLAINTEXT\n";
+        return proxied + "inter.broker.listener.name=PEER\n";
     }
 
     private static String flotilla(int id, List<Integer> ports, List<Integer> metricsPorts) {

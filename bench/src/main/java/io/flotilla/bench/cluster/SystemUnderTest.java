@@ -6,17 +6,23 @@ import java.util.stream.Collectors;
 
 /** What can be measured, by the name that users give it. */
 public enum SystemUnderTest {
-    FLOTILLA("flotilla", "Flotilla", "acknowledges once a majority has synced"),
+    FLOTILLA(
+            "flotilla",
+            "Flotilla",
+            "acknowledges once a majority has synced, so a record survives a power loss of all brokers"),
     FLOTILLA_WRITE_CACHING(
             "flotilla-write-caching",
             "Flotilla, write.caching=true",
-            "acknowledges from a majority's memory, which is not the default"),
+            "acknowledges from a majority's memory, so a record survives crashes and one broker's power loss, but not a majority's"),
     FLOTILLA_OTHER("flotilla-other", "Another Flotilla", "is another version of it, with the same settings"),
-    KAFKA("kafka", "Kafka", "acknowledges from its in-sync replicas' memory, its default"),
+    KAFKA(
+            "kafka",
+            "Kafka",
+            "acknowledges from its in-sync replicas' memory, so a record survives crashes and one broker's power loss, but not that of all those replicas"),
     KAFKA_FSYNC(
             "kafka-fsync",
             "Kafka, log.flush.interval.messages=1",
-            "acknowledges once its in-sync replicas have synced"),
+            "acknowledges once its in-sync replicas have synced, so a record survives a power loss of all brokers"),
     BARE_DURABLE(
             "bare-durable",
             "Sockets and files alone",

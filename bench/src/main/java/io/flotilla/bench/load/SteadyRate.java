@@ -18,11 +18,12 @@ public final class SteadyRate extends ResidentMeasurement {
             DISK_WRITES,
             new Metric("rss_mb_per_broker", "MiB"));
 
-    private static final String TOPIC = "bench-steady";
+    static final String TOPIC = "bench-steady";
+    static final int PARTITIONS = 6;
 
     @Override
     public void warmUp(Target target) throws IOException {
-        target.cluster().createTopic(TOPIC, 6);
+        target.cluster().createTopic(TOPIC, PARTITIONS);
         start(target, SteadyRate.class, rate(target));
         new WarmUp("cpu_s_per_gb", WarmUp.Better.LOWER).run(target, () -> runRound(target));
     }
@@ -35,7 +36,7 @@ public final class SteadyRate extends ResidentMeasurement {
         return figures;
     }
 
-    private static int rate(Target target) {
+    static int rate(Target target) {
         return target.count(6_000, 200);
     }
 

@@ -200,6 +200,11 @@ public enum Workload {
                     new Metric("lost", Metric.RECORDS),
                     new Metric("duplicated", Metric.RECORDS)),
             Failover::new),
+    STALLING_DISK(
+            "stalling_disk",
+            "steady_6k on volumes of 125 MB/s, of which one holds writes and syncs for 100 ms of each second",
+            StallingDisk.METRICS,
+            StallingDisk::new),
     VOLUME_16K(
             "volume_16k",
             "batches of 16 KB to 30 partitions on volumes of 10 MB/s and 1,000 IOPS",
@@ -326,7 +331,7 @@ public enum Workload {
                     CRASH_START,
                     FAILOVER -> Cluster.WARM;
             case TRANSACTIONS_1, TRANSACTIONS_16 -> Cluster.TRANSACTIONAL;
-            case VOLUME_16K, VOLUME_2K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
+            case STALLING_DISK, VOLUME_16K, VOLUME_2K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
             case PIPELINE_TLS, REPLAY_TLS -> Cluster.ENCRYPTED;
             case TLS_1K -> Cluster.SECURED;
             case PARTITIONS_10K, TOPICS_3K, TOPICS_SERIES, TOPICS_30K, PARTITIONS_50K -> Cluster.EMPTY;
@@ -340,7 +345,7 @@ public enum Workload {
         if (this == EVENT_LOOPS) {
             return system == SystemUnderTest.FLOTILLA;
         }
-        if (cluster() == Cluster.MODELLED) {
+        if (cluster() == Cluster.MODELLED && this != STALLING_DISK) {
             return system.isFlotilla();
         }
         return !system.isStandIn() || PRODUCING.contains(this);
@@ -359,7 +364,8 @@ public enum Workload {
     /** How many GB brokers may keep of it together; most do not keep one. A fast machine sends more in the same time. */
     public double mostGb(double scale) {
         return switch (this) {
-            case STEADY_6K, HIGHEST_RATE, SYNC_PRODUCER, TRANSACTIONS_16, LONG_LINE -> 12 * Math.min(1, 2 * scale);
+            case STEADY_6K, HIGHEST_RATE, SYNC_PRODUCER, TRANSACTIONS_16, STALLING_DISK, LONG_LINE ->
+                12 * Math.min(1, 2 * scale);
             case LATENCY_FRACTIONS -> 30 * Math.min(1, 2 * scale);
             case PRODUCE_1K -> 18 * scale;
             case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K, REPLAY, REPLAY_KEYED, REPLAY_TLS -> 6 * scale;

@@ -46,9 +46,17 @@ public final class ComparisonTable {
         List<String> headings = new ArrayList<>(List.of("workload", "figure", "unit"));
         systems.forEach(system -> headings.add(system.option()));
         for (SystemUnderTest flotilla : flotillas) {
-            rivals.forEach(rival -> headings.add(flotilla.option() + " / " + rival.option()));
+            rivalsOf(flotilla).forEach(rival -> headings.add(flotilla.option() + " / " + rival.option()));
         }
         return headings;
+    }
+
+    /** A Flotilla that does not sync has nothing in common with a Kafka that does. */
+    private List<SystemUnderTest> rivalsOf(SystemUnderTest flotilla) {
+        return rivals.stream()
+                .filter(rival ->
+                        flotilla != SystemUnderTest.FLOTILLA_WRITE_CACHING || rival != SystemUnderTest.KAFKA_FSYNC)
+                .toList();
     }
 
     private List<String> row(String workload, Metric metric) {
@@ -59,7 +67,7 @@ public final class ComparisonTable {
             row.add(figures.isEmpty() ? "-" : Spread.of(figures).text() + caveat);
         }
         for (SystemUnderTest flotilla : flotillas) {
-            for (SystemUnderTest rival : rivals) {
+            for (SystemUnderTest rival : rivalsOf(flotilla)) {
                 boolean fair = !rival.isKafka()
                         || Stream.of(flotilla, rival)
                                 .allMatch(system -> Caveats.settled(comparison, system, workload, metric.key())

@@ -61,12 +61,27 @@ class ServerPropertiesTest {
     void onlyPeersConnectThroughProxies() {
         String direct = ServerProperties.of(SystemUnderTest.FLOTILLA, 2, PORTS, OTHER_PORTS, Path.of("data"));
 
-        assertThat(ServerProperties.behindProxies(direct, 2, List.of(11, 12, 13), List.of(21, 22, 23))
+        assertThat(ServerProperties.behindProxies(
+                                SystemUnderTest.FLOTILLA, direct, 2, List.of(11, 12, 13), List.of(21, 22, 23))
                         .lines())
                 .contains(
                         "listeners=PLAINTEXT://127.0.0.1:20002,PEER://127.0.0.1:12",
                         "advertised.listeners=PLAINTEXT://127.0.0.1:20002,PEER://127.0.0.1:22",
                         "controller.quorum.voters=1@127.0.0.1:21,2@127.0.0.1:22,3@127.0.0.1:23");
+    }
+
+    @Test
+    void kafkasReplicasConnectThroughProxiesAndItsControllersDoNot() {
+        String direct = ServerProperties.of(SystemUnderTest.KAFKA, 2, PORTS, OTHER_PORTS, Path.of("data"));
+
+        assertThat(ServerProperties.behindProxies(
+                                SystemUnderTest.KAFKA, direct, 2, List.of(11, 12, 13), List.of(21, 22, 23))
+                        .lines())
+                .contains(
+                        "advertised.listeners=PLAINTEXT://127.0.0.1:20002,PEER://127.0.0.1:22",
+                        "inter.broker.listener.name=PEER")
+                .anyMatch(line -> line.matches("listeners=.*,CONTROLLER://.*,PEER://127.0.0.1:12"))
+                .contains(direct.lines().filter(line -> line.contains("voters")).toArray(String[]::new));
     }
 
     @Test

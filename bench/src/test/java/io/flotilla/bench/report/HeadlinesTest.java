@@ -19,6 +19,9 @@ class HeadlinesTest {
     private final Map<String, Map<String, Double>> ours = figures();
     private final Map<String, Map<String, Double>> theirs = figures();
 
+    /** The further systems' figures, by their names. */
+    private final Map<String, Map<String, Map<String, Double>>> variants = new HashMap<>();
+
     HeadlinesTest() {
         ours.get("steady_6k").put("p50_ms", 200.0);
     }
@@ -39,11 +42,13 @@ class HeadlinesTest {
         for (int round = 1; round <= 3; round++) {
             runs.add(new Run(round, "flotilla", ours, Map.of()));
             runs.add(new Run(round, "kafka", theirs, Map.of()));
+            for (String system : variants.keySet()) {
+                runs.add(new Run(round, system, variants.get(system), Map.of()));
+            }
         }
         return Headlines.markdown(new Comparison(MACHINE, "bench", Map.of(), runs))
                 .lines()
-                .filter(line -> line.startsWith("|"))
-                .skip(2)
+                .filter(line -> line.matches("\\| [^ -].*"))
                 .toList();
     }
 
@@ -72,6 +77,21 @@ class HeadlinesTest {
                 .hasSize(2);
         assertThat(rows).filteredOn(row -> row.contains(worst)).containsExactly(rows.get(11));
         assertThat(rows.get(11)).contains("Flotilla's worst result");
+    }
+
+    @Test
+    void threeOfTheTwelveRowsCompareEqualGuaranteesAfterTheDefaults() {
+        variants.put("kafka-fsync", figures());
+        variants.put("flotilla-write-caching", figures());
+        variants.get("kafka-fsync").get("sync_producer").put("records_s@acks_all", 20.0);
+        variants.get("flotilla-write-caching").get("sync_producer").put("records_s@acks_all", 300.0);
+        theirs.get("sync_producer").put("records_s@acks_all", 150.0);
+
+        List<String> rows = rows();
+
+        assertThat(rows).hasSize(12).anyMatch(row -> row.contains("disk stalls"));
+        assertThat(rows.get(8)).contains("Flotilla's worst result");
+        assertThat(rows.get(9)).endsWith("`acks=all`, records/s | 100 | 20 | 300 | 150 |");
     }
 
     @Test
