@@ -120,6 +120,10 @@ final class Fixture {
             get(admin.deleteRecords(Map.of(new TopicPartition(TRIMMED, 0), RecordsToDelete.beforeOffset(TRIMMED_START)))
                     .all());
         }
+        awaitCompaction();
+    }
+
+    private void awaitCompaction() {
         Await.until("the broker has compacted", () -> read(COMPACTED).size() < RECORDS / 2);
     }
 
@@ -173,7 +177,9 @@ final class Fixture {
         }
         CODECS.forEach(codec -> assertThat(read("codec-" + codec)).isEqualTo(offsetsFrom(0)));
         assertThat(read(TRIMMED)).isEqualTo(offsetsFrom(TRIMMED_START));
-        assertThat(read(COMPACTED)).hasSizeLessThan(RECORDS / 2).containsAll(offsetsFrom(RECORDS - KEYS));
+        assertThat(read(COMPACTED)).containsAll(offsetsFrom(RECORDS - KEYS));
+        // Each replica compacts by itself, and one that lagged may lead before it has.
+        awaitCompaction();
     }
 
     private static List<Integer> offsetsFrom(int first) {
