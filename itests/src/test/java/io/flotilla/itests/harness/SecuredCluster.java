@@ -1,5 +1,7 @@
 package io.flotilla.itests.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ public final class SecuredCluster implements AutoCloseable {
     private final Path directory;
     private final ProcessCluster brokers;
     private final Account admin;
+    private final IntFunction<Map<String, String>> more;
 
     /** Starts a cluster for one test, with further properties. */
     public SecuredCluster(String name, int count, Map<String, String> more) {
@@ -26,15 +29,19 @@ public final class SecuredCluster implements AutoCloseable {
 
     /** The same at these sites, with further properties by broker id. */
     public SecuredCluster(String name, List<Site> sites, IntFunction<Map<String, String>> more) {
+        this(name, sites, Release.PRESENT, more);
+    }
+
+    /** The same on any release. */
+    public SecuredCluster(String name, List<Site> sites, Release release, IntFunction<Map<String, String>> more) {
+        this.more = more;
         int count = sites.size();
         directory = TestDirectory.empty(name);
         brokers = ProcessCluster.stopped(sites, count, directory);
         admin = Account.create("admin", brokers.bootstrap(), directory);
         try {
             for (int id = 1; id <= count; id++) {
-                Map<String, String> properties = properties(id);
-                properties.putAll(more.apply(id));
-                brokers.startBroker(id, Release.PRESENT, properties);
+                brokers.startBroker(id, release, properties(id));
             }
             brokers.awaitReady();
             awaitLogin(admin);
@@ -58,7 +65,17 @@ public final class SecuredCluster implements AutoCloseable {
         all.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         all.put("super.users", "User:" + admin.name());
         all.put("transaction.state.log.num.partitions", "5");
+        all.putAll(more.apply(id));
         return all;
+    }
+
+    /** Stops a broker cleanly, starts it on a release with still further properties, and waits until all brokers are ready. */
+    public void restart(int id, Release release, Map<String, String> further) throws IOException, InterruptedException {
+        assertThat(brokers.stop(id)).as("the exit code of broker %d", id).isZero();
+        Map<String, String> properties = properties(id);
+        properties.putAll(further);
+        brokers.startBroker(id, release, properties);
+        brokers.awaitReady();
     }
 
     public ProcessCluster brokers() {
