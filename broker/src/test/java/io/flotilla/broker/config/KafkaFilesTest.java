@@ -67,8 +67,8 @@ class KafkaFilesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "quota.producer.default, 9223372036854775807, 1000000, flotilla quota set",
-        "quota.consumer.default, 9223372036854775807, 1000000, flotilla quota set",
+        "quota.producer.default, 9223372036854775807, 1000000, flotilla quota create",
+        "quota.consumer.default, 9223372036854775807, 1000000, flotilla quota create",
         "log.message.timestamp.difference.max.ms, 9223372036854775807, 1000, log.message.timestamp.before.max.ms",
         "group.share.max.groups, 10, 3, ACLs",
         "transaction.state.log.min.isr, 2, 3, transaction.state.log.replication.factor=5",
