@@ -143,6 +143,6 @@ public final class Authenticators {
         issuers.add(keys);
         keys.start();
         return new BearerExchange(
-                new TokenValidator(settings, acls, new SuperUserNames(config, settings, users), clock), keys, workers);
+                new TokenValidator(settings, acls, new ReservedNames(config, settings, users), clock), keys, workers);
     }
 }

@@ -27,12 +27,12 @@ final class TokenValidator {
     private final String userPrefix;
     private final String userClaim;
     private final GroupsClaim groupsClaim;
-    private final SuperUserNames superUsers;
+    private final ReservedNames reservedNames;
     private final long skewMs;
     private final Clock clock;
 
-    TokenValidator(ListenerSettings settings, Supplier<Acls> acls, SuperUserNames superUsers, Clock clock) {
-        this.superUsers = superUsers;
+    TokenValidator(ListenerSettings settings, Supplier<Acls> acls, ReservedNames reservedNames, Clock clock) {
+        this.reservedNames = reservedNames;
         String mechanism = SaslProperties.OAUTHBEARER;
         this.algorithms = settings.get(mechanism, SaslProperties.ALGORITHMS);
         this.issuer = settings.get(mechanism, SaslProperties.ISSUER);
@@ -79,7 +79,7 @@ final class TokenValidator {
         }
         SaslStep step = checkTimes(claims, user);
         if (step instanceof SaslStep.Success valid) {
-            step = superUsers.check(valid);
+            step = reservedNames.check(valid);
         }
         return step instanceof SaslStep.Success login ? groupsClaim.addTo(login, claims.getClaims()) : step;
     }

@@ -69,7 +69,7 @@ final class BearerExchangeTest {
         ListenerSettings listener = config.listeners().interBroker().settings();
         exchange = new BearerExchange(
                 new TokenValidator(
-                        listener, () -> Acls.NONE, new SuperUserNames(config, listener, Optional::empty), loop),
+                        listener, () -> Acls.NONE, new ReservedNames(config, listener, Optional::empty), loop),
                 keys,
                 new LoginWorkers(loop, 1));
     }

@@ -86,27 +86,24 @@ class SecuredTest {
             cluster.start(
                     0,
                     true,
-                    Map.of(
-                            "listeners",
-                            "PLAINTEXT://" + cluster.address(0) + ",SASL_PLAINTEXT://127.0.0.1:0",
-                            "advertised.listeners",
-                            "PLAINTEXT://" + cluster.address(0) + ",SASL_PLAINTEXT://127.0.0.1:1",
-                            "sasl.enabled.mechanisms",
-                            "SCRAM-SHA-512,OAUTHBEARER",
-                            "sasl.scram.initial.users",
-                            "root=root-secret,ann=ann-secret",
-                            "sasl.oauthbearer.jwks.endpoint.url",
-                            keys.toUri().toString(),
-                            "sasl.oauthbearer.expected.issuer",
-                            "issuer",
-                            "sasl.oauthbearer.expected.audience",
-                            "brokers",
-                            "sasl.oauthbearer.groups.claim.name",
-                            "groups",
-                            "authorizer.class.name",
-                            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                            "super.users",
-                            "User:root;User:ANONYMOUS"));
+                    Map.ofEntries(
+                            Map.entry(
+                                    "listeners", "PLAINTEXT://" + cluster.address(0) + ",SASL_PLAINTEXT://127.0.0.1:0"),
+                            Map.entry(
+                                    "advertised.listeners",
+                                    "PLAINTEXT://" + cluster.address(0) + ",SASL_PLAINTEXT://127.0.0.1:1"),
+                            Map.entry("sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER"),
+                            Map.entry("sasl.scram.initial.users", "root=root-secret,ann=ann-secret"),
+                            Map.entry(
+                                    "sasl.oauthbearer.jwks.endpoint.url",
+                                    keys.toUri().toString()),
+                            Map.entry("sasl.oauthbearer.expected.issuer", "issuer"),
+                            Map.entry("sasl.oauthbearer.expected.audience", "brokers"),
+                            Map.entry("sasl.oauthbearer.sub.claim.prefix", ""),
+                            Map.entry("sasl.oauthbearer.groups.claim.name", "groups"),
+                            Map.entry(
+                                    "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
+                            Map.entry("super.users", "User:root;User:ANONYMOUS")));
             cluster.awaitReady();
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(0)))) {
                 admin.createAcls(List.of(

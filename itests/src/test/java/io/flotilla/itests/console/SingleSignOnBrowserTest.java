@@ -67,6 +67,7 @@ class SingleSignOnBrowserTest {
                         "sasl.oauthbearer.expected.issuer",
                                 issuer.issuerUrl("ours").toString(),
                         "sasl.oauthbearer.expected.audience", "flotilla",
+                        "sasl.oauthbearer.sub.claim.prefix", "",
                         "audit.log.file", DIR.resolve("audit").toString(),
                         "schema.registry.listener", "127.0.0.1:" + ports[1],
                         "console.listener", "127.0.0.1:0",

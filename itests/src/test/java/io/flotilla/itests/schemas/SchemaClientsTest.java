@@ -86,6 +86,8 @@ public final class SchemaClientsTest {
         all.put("sasl.oauthbearer.jwks.endpoint.url", issuer.jwksUrl("default").toString());
         all.put("sasl.oauthbearer.expected.issuer", issuer.issuerUrl("default").toString());
         all.put("sasl.oauthbearer.expected.audience", "flotilla");
+        // One client has a password for the brokers and a token for the registry.
+        all.put("sasl.oauthbearer.sub.claim.prefix", "");
         all.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         all.put("super.users", "User:" + admin.name());
         all.put("schema.registry.listener", "127.0.0.1:" + registryPort);

@@ -30,12 +30,18 @@ public final class NameCollisions {
                     && Objects.requireNonNullElse(other.prefix(), "").startsWith(SaslProperties.userPrefix(listener));
         }
 
-        /** Whether this login may give the name without a stored password. Only a table of passwords can list its names. */
+        boolean takesPasswords() {
+            return method.equals(SaslProperties.PLAIN) || method.startsWith("SCRAM-");
+        }
+
+        boolean hasInTable(String name) {
+            JaasEntry table =
+                    method.equals(SaslProperties.PLAIN) ? listener.get(method, SaslProperties.JAAS_CONFIG) : null;
+            return table != null && table.users().containsKey(name);
+        }
+
+        /** Whether this login may give the name without a password. */
         boolean mayGive(String name) {
-            if (method.equals(SaslProperties.PLAIN)) {
-                JaasEntry table = listener.get(method, SaslProperties.JAAS_CONFIG);
-                return table != null && table.users().containsKey(name);
-            }
             return issuer != null
                     ? name.startsWith(SaslProperties.userPrefix(listener))
                     : method.equals(SaslProperties.GSSAPI)
@@ -43,27 +49,32 @@ public final class NameCollisions {
         }
     }
 
-    /** Returns a sentence for each such listener. */
+    /** Returns a sentence for each such listener. Passwords need none, because brokers know those names, and refuse them in tokens. */
     public static List<String> warnings(Listeners listeners) {
         List<Login> logins = logins(listeners).toList();
         return logins.stream()
-                .flatMap(login ->
-                        logins.stream().filter(login::canImpersonate).limit(1).map(other -> warning(login, other)))
+                .flatMap(login -> logins.stream()
+                        .filter(other -> !other.takesPasswords() && login.canImpersonate(other))
+                        .limit(1)
+                        .map(other -> warning(login, other)))
                 .toList();
     }
 
-    /** Whether a name from a listener's issuer may be that of a user in a table of passwords, of a certificate, of Kerberos or of another issuer. */
+    /** Whether a name from a listener's issuer may be that of a certificate, of Kerberos or of another issuer. */
     public static boolean mayBelongToAnother(Listeners listeners, ListenerSettings listener, String name) {
         String mechanism = SaslProperties.OAUTHBEARER;
         Login token = new Login(listener, mechanism, listener.get(mechanism, SaslProperties.ISSUER));
         return logins(listeners).anyMatch(other -> token.canImpersonate(other) && other.mayGive(name));
     }
 
+    /** Whether a listener for clients has the user in PLAIN's table of passwords. */
+    public static boolean isInPasswordTable(Listeners listeners, String name) {
+        return logins(listeners).anyMatch(login -> login.hasInTable(name));
+    }
+
     /** Whether a listener for clients has PLAIN or SCRAM. */
     public static boolean takesPasswords(Listeners listeners) {
-        return logins(listeners)
-                .anyMatch(login -> login.method().equals(SaslProperties.PLAIN)
-                        || login.method().startsWith("SCRAM-"));
+        return logins(listeners).anyMatch(Login::takesPasswords);
     }
 
     private static Stream<Login> logins(Listeners listeners) {
@@ -88,7 +99,7 @@ public final class NameCollisions {
     private static String warning(Login login, Login other) {
         return "The OAuth issuer's user names on listener " + login.listener().name() + " can collide with those of "
                 + other.method() + " on listener " + other.listener().name()
-                + ", and equal names have equal rights; only a token with a super user's name is refused. Give the issuer its own "
+                + ", and equal names have equal rights; of these names, brokers refuse only a super user's in a token. Give the issuer its own "
                 + SaslProperties.USER_PREFIX + ", such as sso:, or an empty one if equal names are the same people";
     }
 }

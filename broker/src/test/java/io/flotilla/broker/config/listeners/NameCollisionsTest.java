@@ -10,15 +10,17 @@ import org.junit.jupiter.api.Test;
 
 final class NameCollisionsTest {
     private static final String PASSWORDS = "sasl.enabled.mechanisms=OAUTHBEARER,SCRAM-SHA-512";
+    private static final String ANONYMOUS = "listener.security.protocol.map=A:SASL_PLAINTEXT,B:PLAINTEXT";
     private static final String PREFIX = "sasl.oauthbearer.sub.claim.prefix=";
 
     @Test
-    void anIssuerBesideAnotherLoginNeedsAPrefix() {
+    void anIssuerBesideALoginWithoutPasswordsNeedsAPrefix() {
         assertThat(warning()).isEmpty();
-        assertThat(warning(PASSWORDS)).contains("SCRAM-SHA-512 on listener A", "sub.claim.prefix");
-        assertThat(warning("listener.name.b.sasl.enabled.mechanisms=PLAIN")).contains("PLAIN on listener B");
-        assertThat(warning(PASSWORDS, PREFIX + "sso:")).isEmpty();
-        assertThat(warning(PASSWORDS, PREFIX)).as("shared on purpose").isEmpty();
+        assertThat(warning(PASSWORDS)).as("such tokens are refused").isEmpty();
+        assertThat(warning("listener.name.b.sasl.enabled.mechanisms=PLAIN")).isEmpty();
+        assertThat(warning(ANONYMOUS)).contains("PLAINTEXT on listener B", "sub.claim.prefix");
+        assertThat(warning(ANONYMOUS, PREFIX + "sso:")).isEmpty();
+        assertThat(warning(ANONYMOUS, PREFIX)).as("shared on purpose").isEmpty();
     }
 
     @Test

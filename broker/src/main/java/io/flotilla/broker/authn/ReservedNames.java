@@ -14,32 +14,34 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Keeps one listener's issuer from naming a super user who logs in another way. Thread-safe. */
+/** Keeps one listener's issuer from naming a user who has a password, or a super user who may log in another way. Thread-safe. */
 @NullMarked
-final class SuperUserNames {
+final class ReservedNames {
     private final BrokerConfig config;
     private final ListenerSettings listener;
     private final Supplier<Optional<ScramUsers>> users;
 
-    /** Empty without ACLs, and if an empty prefix says that equal names are the same people. */
-    private final Set<Principal> guarded;
+    /** False without ACLs, and if an empty prefix says that equal names are the same people. */
+    private final boolean isOn;
 
-    SuperUserNames(BrokerConfig config, ListenerSettings listener, Supplier<Optional<ScramUsers>> users) {
+    private final Set<Principal> superUsers;
+
+    ReservedNames(BrokerConfig config, ListenerSettings listener, Supplier<Optional<ScramUsers>> users) {
         this.config = config;
         this.listener = listener;
         this.users = users;
         boolean sharesNames = "".equals(listener.get(SaslProperties.OAUTHBEARER, SaslProperties.USER_PREFIX));
-        this.guarded = sharesNames || !AuthorizerConfig.isOn(config) ? Set.of() : AuthorizerConfig.superUsers(config);
+        this.isOn = !sharesNames && AuthorizerConfig.isOn(config);
+        this.superUsers = AuthorizerConfig.superUsers(config);
     }
 
     /** Returns a token's login, or why it must not have its name. */
     SaslStep check(SaslStep.Success login) {
         String name = login.user();
-        if (!guarded.contains(Principal.user(name))) {
+        if (!isOn) {
             return login;
         }
-        if (Principal.user(name).equals(Principal.ANONYMOUS)
-                || NameCollisions.mayBelongToAnother(config.listeners(), listener, name)) {
+        if (isOtherSuperUser(name) || NameCollisions.isInPasswordTable(config.listeners(), name)) {
             return refuse(name);
         }
         if (!NameCollisions.takesPasswords(config.listeners())) {
@@ -54,6 +56,14 @@ final class SuperUserNames {
         return hasPassword ? refuse(name) : login;
     }
 
+    /** Where a login's names are unknown, any name may be its. Refusing them all would refuse every token. */
+    private boolean isOtherSuperUser(String name) {
+        Principal user = Principal.user(name);
+        return superUsers.contains(user)
+                && (user.equals(Principal.ANONYMOUS)
+                        || NameCollisions.mayBelongToAnother(config.listeners(), listener, name));
+    }
+
     private boolean isInitialUser(String name) {
         return Objects.requireNonNullElse(config.get(SaslProperties.INITIAL_USERS), Map.of())
                 .containsKey(name);
@@ -62,7 +72,7 @@ final class SuperUserNames {
     private static SaslStep refuse(String name) {
         return SaslStep.Failure.of(
                 name,
-                "the token names a super user of another kind of login; give the issuer its own "
+                "the token would get the rights of a user of another kind of login; give the issuer its own "
                         + SaslProperties.USER_PREFIX + ", or an empty one if equal names are the same people");
     }
 }

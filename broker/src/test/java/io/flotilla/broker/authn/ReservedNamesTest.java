@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class SuperUserNamesTest {
+final class ReservedNamesTest {
     private static final String ON_B = "listener.name.b.sasl.enabled.mechanisms=";
 
     private Optional<ScramUsers> users = Optional.of(ScramUsers.NONE
@@ -21,11 +21,15 @@ final class SuperUserNamesTest {
             .with(password("bob")));
 
     @Test
-    void refusesOnlyASuperUserWhoLogsInAnotherWay() {
+    void refusesOnlyANameThatLogsInAnotherWay() {
         assertThat(admits("admin")).isFalse();
         assertThat(admits("ANONYMOUS")).isFalse();
         assertThat(admits("ann")).as("a super user without a password").isTrue();
-        assertThat(admits("bob")).as("no super user").isTrue();
+        assertThat(admits("bob")).as("an ordinary user with a password").isFalse();
+        assertThat(admits("eve")).as("an ordinary user without one").isTrue();
+        assertThat(admits("bob", "authorizer.class.name="))
+                .as("without ACLs, a name has no rights")
+                .isTrue();
         assertThat(admits("admin", "sasl.oauthbearer.sub.claim.prefix="))
                 .as("shared on purpose")
                 .isTrue();
@@ -37,8 +41,12 @@ final class SuperUserNamesTest {
                 + "org.apache.kafka.common.security.plain.PlainLoginModule required user_%s=x;";
         assertThat(admits("ann", ON_B + "PLAIN", table.formatted("ann"))).isFalse();
         assertThat(admits("ann", ON_B + "PLAIN", table.formatted("bob"))).isTrue();
-        assertThat(admits("ann", ON_B + "OAUTHBEARER", "listener.name.b.sasl.oauthbearer.expected.issuer=partner"))
-                .isFalse();
+        assertThat(admits("eve", ON_B + "PLAIN", table.formatted("eve"))).isFalse();
+        String partner = "listener.name.b.sasl.oauthbearer.expected.issuer=partner";
+        assertThat(admits("ann", ON_B + "OAUTHBEARER", partner)).isFalse();
+        assertThat(admits("eve", ON_B + "OAUTHBEARER", partner))
+                .as("no super user, and the partner's names are unknown")
+                .isTrue();
     }
 
     @Test
@@ -74,7 +82,7 @@ final class SuperUserNamesTest {
                 .map(line -> line.split("=", 2))
                 .forEach(parts -> properties.put(parts[0], parts[1]));
         BrokerConfig config = BrokerConfig.of(properties);
-        return new SuperUserNames(config, config.listeners().interBroker().settings(), () -> users)
+        return new ReservedNames(config, config.listeners().interBroker().settings(), () -> users)
                         .check(new SaslStep.Success(name, "", 1_000))
                 instanceof SaslStep.Success;
     }
