@@ -59,7 +59,7 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
     static List<SavedOffsets.Offset> newest(List<Folder> folders, UUID topicId, int partitions) {
         return folders.stream()
                 .flatMap(folder -> folder.saved().offsets().stream())
-                .filter(saved -> saved.topicId().equals(topicId) && saved.partition() < partitions)
+                .filter(saved -> saved.topicId().equals(topicId) && isRestored(saved.partition(), partitions))
                 .toList();
     }
 
@@ -78,7 +78,9 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
                 reader,
                 rewound(reader, saved.offset(), restored.get(reader.partition()).startOffset(), "")));
         for (SavedCut.Offset then : taken.offsets()) {
-            if (then.topicId().equals(topicId) && then.shared() == shared && then.partition() < restored.size()) {
+            if (then.topicId().equals(topicId)
+                    && then.shared() == shared
+                    && isRestored(then.partition(), restored.size())) {
                 Reader reader = new Reader(then.group(), then.partition());
                 SavedOffsets.Offset now = reached.get(reader);
                 offsets.put(
@@ -89,6 +91,10 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
             }
         }
         return List.copyOf(offsets.values());
+    }
+
+    private static boolean isRestored(int partition, int partitions) {
+        return partition >= 0 && partition < partitions;
     }
 
     private Map<Reader, SavedOffsets.Offset> byReader(List<Folder> folders, int partitions) {
