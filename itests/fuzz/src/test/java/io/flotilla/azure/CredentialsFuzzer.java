@@ -18,7 +18,8 @@ public final class CredentialsFuzzer {
     private CredentialsFuzzer() {}
 
     public static List<byte[]> seeds() {
-        return List.of("bWFkZSB1cA==".getBytes(UTF_8), "?sv=1&se=2030-01-01T00%3A00Z&sig=a%2Bb".getBytes(UTF_8));
+        return List.of(
+                "bWFkZSB1cA==".getBytes(UTF_8), "?sv=1&st=2029-01-01&se=2030-01-01T00%3A00Z&sig=a%2Bb".getBytes(UTF_8));
     }
 
     public static void fuzzerTestOneInput(byte[] input) {

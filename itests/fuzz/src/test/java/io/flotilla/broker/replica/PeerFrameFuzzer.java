@@ -65,7 +65,13 @@ public final class PeerFrameFuzzer {
                 case PeerFrame.MESSAGES ->
                     GroupHost.forEachMessage(frame, (group, message, payload) -> checkRoundTrip(message));
                 case PeerFrame.GROUPS ->
-                    new GroupHost(1, OUTBOX, Runnable::run, UnpooledByteBufAllocator.DEFAULT, () -> 0)
+                    new GroupHost(
+                                    1,
+                                    OUTBOX,
+                                    Runnable::run,
+                                    (_, _) -> () -> {},
+                                    UnpooledByteBufAllocator.DEFAULT,
+                                    () -> 0)
                             .receiveGroups(SENDER, frame, group -> true);
                 case LeaderAnnouncer.FRAME, LeaderAnnouncer.REPORTS ->
                     new LeaderAnnouncer(1, new Leaders(), null, null).receive(SENDER, frame);

@@ -22,6 +22,7 @@ public final class GenerationFuzzer {
                 bytes(SavedGeneration.NONE),
                 bytes(new SavedGeneration(1, 2, one)),
                 bytes(new SavedGeneration(1, 2, one).abortingUnfinished()),
+                bytes(new SavedGeneration(1, 2, one).abortingUnfinished().atCut(one)),
                 bytes(new SavedGeneration(1, 2, one, true, Set.of(7L))));
     }
 
