@@ -41,6 +41,8 @@ fails topic describe missing --json
 printf 'a:1\nb:2\nc:3\n' | works produce orders --key-separator : --partition 0 --header from=script
 works consume orders --group billing --from-beginning --max-messages 3 --json
 echo 4 | works produce orders --key d --value-type int64 --partition 1
+printf 'two\nlines\n' | works produce orders --whole --key 5 --key-type int32 --partition 1
+works consume orders --partition 1 --offset 0 --max-messages 1 --value-type int64 --rack east --json
 works topic alter orders --config retention.ms=60d
 
 echo '{"type": "record", "name": "Payment", "fields": [{"name": "id", "type": "int"}]}' >payment.avsc
@@ -69,6 +71,9 @@ works group export billing
 flotilla group export billing >billing.csv
 works group seek billing --from-file billing.csv --json
 works group seek billing --to-end --json
+works group export --regex 'bill.*'
+works group seek --regex 'bill.*' --to-start --backward-only --json
+works group seek billing --to-end --json
 
 await '' mirror verify old --source "$SOURCE"
 works mirror list --json
@@ -86,6 +91,7 @@ works topic explain orders --json
 works partition explain orders-0 --json
 works partition verify orders-0 --json
 works broker list --json
+fails broker empty-dir 1 /no/such/directory
 works cluster rebalance --dry-run --json
 
 works export --json
