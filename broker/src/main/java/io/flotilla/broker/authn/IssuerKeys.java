@@ -8,6 +8,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.wire.text.ControlCharacters;
+import io.flotilla.wire.text.UrlSecrets;
 import java.io.IOException;
 import java.net.URI;
 import java.text.ParseException;
@@ -118,7 +119,11 @@ final class IssuerKeys {
             keys = fetched;
             return true;
         } catch (IOException | ParseException | RuntimeException e) {
-            logThrottle.log(LOG.atWarn(), "Failed to fetch the OAuth issuer's keys from {}: {}", url, e.toString());
+            logThrottle.log(
+                    LOG.atWarn(),
+                    "Failed to fetch the OAuth issuer's keys from {}: {}",
+                    UrlSecrets.hide(url.toString()),
+                    UrlSecrets.hide(e.toString()));
             return false;
         }
     }

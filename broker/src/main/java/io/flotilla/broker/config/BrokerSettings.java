@@ -8,6 +8,7 @@ import io.flotilla.broker.config.read.KafkaSettings;
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.wire.text.UrlSecrets;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -108,7 +109,7 @@ public final class BrokerSettings {
         if (own == null || own.type() == ValueType.PASSWORD) {
             return HIDDEN;
         }
-        return text.replaceAll("://[^/,]*@", "://" + HIDDEN + "@").replaceAll("(://[^?]*\\?).*", "$1" + HIDDEN);
+        return UrlSecrets.hide(text);
     }
 
     /** Returns the known name that is nearest to a misspelled one, or null if none is near. */

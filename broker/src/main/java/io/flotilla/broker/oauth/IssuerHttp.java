@@ -3,6 +3,7 @@ package io.flotilla.broker.oauth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
+import io.flotilla.wire.text.UrlSecrets;
 import java.io.ByteArrayOutputStream;
 import java.net.ConnectException;
 import java.net.URI;
@@ -113,7 +114,8 @@ public final class IssuerHttp {
         } finally {
             response.cancel(true);
         }
-        throw OAuthException.outage("The request to the issuer at " + request.uri() + " failed: " + problem + ".");
+        throw OAuthException.outage("The request to the issuer at "
+                + UrlSecrets.hide(request.uri().toString()) + " failed: " + problem + ".");
     }
 
     private static String describe(Throwable cause) {

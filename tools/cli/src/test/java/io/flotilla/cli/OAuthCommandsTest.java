@@ -107,6 +107,13 @@ class OAuthCommandsTest extends CommandFixture {
     }
 
     @Test
+    void aProfileShowsNoQueryOfItsEndpoint() throws IOException {
+        run(0, "profile create app" + config(SERVICE.replace("/token", "/token?key=hunter2")));
+
+        assertThat(run(0, "profile show app")).contains("/token?[hidden]").doesNotContain("hunter2");
+    }
+
+    @Test
     void theOlderJaasOptionsAndTokenFilesWork() throws IOException {
         run(0, "acl list" + config("""
                 sasl.oauthbearer.token.endpoint.url=ISSUER/token

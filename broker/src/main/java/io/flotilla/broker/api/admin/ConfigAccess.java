@@ -15,6 +15,7 @@ import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.telemetry.subscription.Subscription;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.ExplicitReset;
+import io.flotilla.wire.text.UrlSecrets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -81,6 +82,8 @@ final class ConfigAccess {
                 || (broker != null
                         && broker.type() != ValueType.PASSWORD
                         && !RemoteStorageProperties.mayHoldCredentials(name));
-        return value == null || value.equals(ExplicitReset.VALUE) ? name : name + "=" + (harmless ? value : "[hidden]");
+        return value == null || value.equals(ExplicitReset.VALUE)
+                ? name
+                : name + "=" + (harmless ? UrlSecrets.hide(value) : "[hidden]");
     }
 }

@@ -13,6 +13,7 @@ import io.flotilla.broker.telemetry.subscription.Subscription;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import io.flotilla.wire.message.DescribeConfigsResponse.Synonym;
+import io.flotilla.wire.text.UrlSecrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -89,7 +90,7 @@ final class ConfigDescriber {
         boolean secret = property.type() == ValueType.PASSWORD;
         return Config.builder()
                 .name(property.name())
-                .value(secret ? null : effective.value())
+                .value(secret ? null : shownValue(effective))
                 .readOnly(readOnly)
                 .isSensitive(secret)
                 .configSource(effective.source().code())
@@ -104,10 +105,16 @@ final class ConfigDescriber {
                 .build();
     }
 
+    /** Only the URLs of an OAuth issuer may have a query, which can hold an API key. */
+    private static String shownValue(Setting setting) {
+        String value = setting.value();
+        return value != null && setting.name().endsWith(".endpoint.url") ? UrlSecrets.hide(value) : value;
+    }
+
     private static Synonym synonym(Setting setting, boolean secret) {
         return new Synonym(
                 setting.name(),
-                secret ? null : setting.value(),
+                secret ? null : shownValue(setting),
                 setting.source().code());
     }
 }

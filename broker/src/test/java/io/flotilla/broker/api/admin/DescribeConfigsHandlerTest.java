@@ -86,6 +86,33 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
+    void hidesTheQueryOfAUrlAndNoOtherQuestionMark() {
+        AdminFixture issuing = new AdminFixture(Map.of(
+                "sasl.oauthbearer.jwks.endpoint.url",
+                "https://issuer.invalid/keys?key=hunter2",
+                "super.users",
+                "User:who?;User:ann@example.com"));
+
+        DescribeConfigsResponse described = issuing.ask(
+                new DescribeConfigsHandler(issuing.config, issuing.metadata, issuing.loggers),
+                4,
+                new DescribeConfigsRequest(
+                        List.of(new DescribeConfigsRequest.Resource(BROKER, "0", null)), true, false));
+
+        assertThat(described.toString())
+                .contains("https://issuer.invalid/keys?[hidden]", "User:who?;User:ann@example.com")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void theAuditLogHidesTheQueryOfAUrl() {
+        String name = "sasl.oauthbearer.jwks.endpoint.url";
+
+        assertThat(ConfigAccess.setting(BROKER, name, "https://issuer.invalid/keys?key=hunter2"))
+                .isEqualTo(name + "=https://issuer.invalid/keys?[hidden]");
+    }
+
+    @Test
     void aValueComesWithItsSourceAndSynonyms() {
         set(BROKER, "", "log.roll.ms", "70000");
         set(BROKER, "0", "log.roll.ms", "80000");

@@ -10,6 +10,7 @@ import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.text.UrlSecrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -137,7 +138,7 @@ public final class ProfileCommand implements Runnable {
                 .forEach((name, value) -> shown.put(
                         name,
                         PUBLIC.matcher(name).matches() || OAuthProperties.isPublic(name)
-                                ? value.replaceFirst("(?s)^(\\w+://)?.*@", "$1[hidden]@")
+                                ? UrlSecrets.hide(value.replaceFirst("(?s)^(\\w+://)?.*@", "$1[hidden]@"))
                                 : "[hidden]"));
         return shown;
     }
