@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -218,6 +219,9 @@ class OperatorCommandsTest extends CommandFixture {
         Path token = Files.writeString(dir.resolve("token"), SECRET + "\n");
         prints(0, "debug bundle --out " + file + " --log " + log + " --metrics-token-file " + token, "Wrote " + file);
         prints(2, "debug bundle --out " + file, "exists");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .as("other accounts may not read it")
+                .matches("rw-..----");
 
         Map<String, String> parts = new TreeMap<>();
         try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {

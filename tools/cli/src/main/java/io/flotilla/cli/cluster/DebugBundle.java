@@ -11,12 +11,14 @@ import io.flotilla.client.admin.BrokerConfigs;
 import io.flotilla.client.admin.ClusterInspector;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.log.fs.Permissions;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.RecordComponent;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -45,7 +47,8 @@ final class DebugBundle implements AutoCloseable {
 
     DebugBundle(Path file, @Nullable String metricsToken, Consumer<String> onLeftOut) throws IOException {
         this.metricsToken = metricsToken;
-        this.zip = new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW));
+        this.zip = new ZipOutputStream(Channels.newOutputStream(
+                Permissions.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
         this.onLeftOut = onLeftOut;
     }
 
