@@ -40,6 +40,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands and the console's pages on one secured broker with the schema registry. */
 @Tag("ci")
@@ -203,6 +205,58 @@ class SchemaCommandsTest {
                 .containsExactly(
                         "\"k\"{\"part\":{\"count\":1}}", "\"k\"{\"part\":{\"count\":1}}", "plain", "0x0000007fff02");
         assertThat(read.err()).contains("offset 3 of box-0 with schema 32767");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void aTombstoneDeletesItsKeyInEachVersionThatTheTopicHolds(int partitions) {
+        String topic = "people" + partitions;
+        String register = "schema register " + topic + "-key -";
+        String produce = "produce " + topic + " -k | -Z --key-subject " + topic + "-key";
+        String region = "{\"name\": \"region\", \"type\": \"string\", \"default\": \"eu\"}";
+        run("topic create " + topic + " -c cleanup.policy=compact --partitions " + partitions)
+                .ok();
+        pipe(record("Key", ITEM), register).ok();
+        pipe("{\"item\":\"ann\"}|1\n{\"item\":\"bob\"}|1\n{\"item\":\"cy\"}|1\n", produce)
+                .ok();
+        pipe(record("Key", ITEM, region), register).ok();
+        pipe("{\"item\":\"ann\"}|2\n{\"item\":\"di\"}|2\n", produce).ok();
+        run("schema delete " + topic + "-key --version 1").ok();
+
+        assertThat(pipe("{\"item\":\"ann\"}|\n", produce).err()).startsWith("Wrote 2 records");
+        pipe("{\"item\":\"bob\",\"region\":\"eu\"}|\n", produce).ok();
+        assertThat(pipe("{\"item\":\"cy\",\"region\":\"us\"}|\n", produce).err())
+                .as("another key than the old one")
+                .startsWith("Wrote 1 record ");
+        assertThat(pipe("{\"item\":\"di\"}|\n", produce).err())
+                .as("readers get no old version of a key that never had it")
+                .startsWith("Wrote 1 record ");
+
+        Map<String, String> newest = new HashMap<>();
+        run("consume " + topic + " --from-beginning -e --decode -f %p%k|%s\\n")
+                .ok()
+                .lines()
+                .forEach(line -> newest.put(line.split("\\|", -1)[0], line.split("\\|", -1)[1]));
+        newest.values().removeIf(value -> !value.matches("\\d"));
+        assertThat(newest.keySet()).singleElement().asString().endsWith("{\"item\":\"cy\"}");
+    }
+
+    @Test
+    void aUserWhoCannotSearchForOlderKeysIsRefusedOnlyIfTheSubjectHasSome() throws IOException {
+        run("topic create blind -p 1 -c cleanup.policy=compact").ok();
+        pipe(record("Key", ITEM), "schema register blind-key -").ok();
+        Path erin = dir.resolve("erin.properties");
+        run("user create erin --out " + erin).ok();
+        run("acl create --user erin --cluster --operation describe_configs").ok();
+        run("acl create --user erin --topic blind --operation write").ok();
+        String produce = "produce blind -k | -Z --key-subject blind-key";
+        String tombstone = "{\"item\":\"a\"}|\n";
+        Await.until("erin may delete", () -> as(erin, tombstone, produce).code() == 0);
+
+        pipe(record("Key", ITEM, NOTE), "schema register blind-key -").ok();
+
+        assertThat(as(erin, tombstone, produce).failed()).contains("older versions", "READ");
+        as(erin, "{\"item\":\"a\"}|value\n", produce).ok();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.flotilla.cli.records;
 
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.schemas.client.OlderVersions;
 import io.flotilla.schemas.client.RecordEncoder;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.SchemaVersion;
@@ -14,12 +15,15 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the JSON of keys or of values with one schema, for {@code produce}. Immutable. */
+/** Encodes the JSON of keys or of values with one schema, for {@code produce}. For one thread. */
 @NullMarked
 final class Encoding {
     private final boolean isKey;
     private final RecordEncoder encoder;
     private final @Nullable String message;
+    private final RegistryClient registry;
+    private final String subject;
+    private @Nullable OlderVersions older;
 
     /**
      * @param version null for the newest
@@ -33,6 +37,8 @@ final class Encoding {
             @Nullable String message) {
         this.isKey = isKey;
         this.message = message;
+        this.registry = registry;
+        this.subject = subject;
         SchemaVersion found = RegistryClient.find(
                         () -> registry.version(subject, version == null ? RegistryClient.LATEST : version))
                 .orElseThrow(() -> new CommandException(
@@ -44,6 +50,18 @@ final class Encoding {
         } catch (InvalidSchemaException e) {
             throw new CommandException("cannot use the schema of " + subject + ": " + e.getMessage());
         }
+    }
+
+    /** Returns a key's bytes in the subject's other versions. */
+    List<byte[]> inOlderVersions(byte[] json) {
+        if (older == null) {
+            try {
+                older = new OlderVersions(registry, subject, encoder);
+            } catch (InvalidSchemaException e) {
+                throw new CommandException("cannot use an older schema of " + subject + ": " + e.getMessage());
+            }
+        }
+        return older.encode(json);
     }
 
     /** @throws CommandException naming the line and the field */

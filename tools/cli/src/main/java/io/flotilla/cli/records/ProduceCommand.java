@@ -119,7 +119,8 @@ public final class ProduceCommand implements Runnable {
     @Option(
             names = "--key-subject",
             paramLabel = "SUBJECT",
-            description = "Each key is JSON; encode it with this subject's newest schema.")
+            description =
+                    "Each key is JSON; encode it with this subject's newest schema. In a compacted topic, a tombstone also deletes its key in the older versions.")
     private String keySubject;
 
     /** By what they encode: key or value. */
@@ -128,7 +129,10 @@ public final class ProduceCommand implements Runnable {
     /** The records of aborted transactions that were skipped. */
     private long aborted;
 
-    /** The copies of tombstones for further partitions. */
+    /** The key of the record that was parsed last, before it was encoded. */
+    private byte[] keyJson;
+
+    /** The copies of tombstones for further partitions and older schemas. */
     private long copies;
 
     /** When the search for the keys of tombstones began or last showed its progress; null before. */
@@ -267,6 +271,11 @@ public final class ProduceCommand implements Runnable {
                     subjectCheck.check(record, line);
                     topicCheck.check(record, line);
                     List<NewRecord> placed = placement.place(record);
+                    if (keySubject != null && record.key() != null && record.value() == null) {
+                        placed = new ArrayList<>(placed);
+                        placed.addAll(placement.placeOlder(
+                                record, encodings.get("key").inOlderVersions(keyJson)));
+                    }
                     copies += placed.size() - 1;
                     return placed;
                 });
@@ -279,7 +288,8 @@ public final class ProduceCommand implements Runnable {
                         + (copies == 0
                                 ? ""
                                 : ", including " + Amounts.count(copies, "tombstone")
-                                        + " for keys that are in other partitions too"));
+                                        + " for keys that are in other partitions"
+                                        + (keySubject == null ? "" : " or schema versions") + " too"));
             }
         }
     }
@@ -340,6 +350,7 @@ public final class ProduceCommand implements Runnable {
     /** Returns the record of a line, or null if it is blank or aborted. */
     private NewRecord parse(byte[] line, long number) {
         NewRecord record = encode && TextLines.isBlank(line) ? null : input.record(line, number, encodings.keySet());
+        keyJson = record == null ? null : record.key();
         for (Encoding encoding : encodings.values()) {
             record = record == null ? null : encoding.encode(record, number);
         }

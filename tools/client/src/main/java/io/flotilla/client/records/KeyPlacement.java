@@ -4,8 +4,11 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.acl.Right.Operation;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -27,6 +30,7 @@ public final class KeyPlacement {
     private @Nullable KeySample sample;
     private @Nullable Partitioning partitioning;
     private @Nullable StrayKeys strays;
+    private @Nullable StrayKeys olderKeys;
 
     /**
      * @param chosen the partitioner that the user named, or null
@@ -60,6 +64,39 @@ public final class KeyPlacement {
     }
 
     /**
+     * Returns a tombstone's copies for the same key in older schemas, wherever a compacted topic holds that. It makes no others, because
+     * readers may fail on a schema that the topic never had.
+     */
+    public List<NewRecord> placeOlder(NewRecord tombstone, List<byte[]> older) {
+        return older.stream()
+                .flatMap(key -> olderKeys(Objects.requireNonNull(tombstone.key()))
+                        .partitionsOf(key)
+                        .filter(partition -> tombstone.partition() == null || tombstone.partition() == partition)
+                        .mapToObj(partition ->
+                                new NewRecord(key, null, tombstone.headers(), partition, tombstone.timestamp())))
+                .toList();
+    }
+
+    private StrayKeys olderKeys(byte[] newest) {
+        if (olderKeys == null) {
+            producer.flush();
+            int prefix = KeyShape.SCHEMA_PREFIX_BYTES;
+            BiPredicate<byte[], Integer> hasOtherId =
+                    (key, partition) -> key.length >= prefix && !Arrays.equals(key, 0, prefix, newest, 0, prefix);
+            try {
+                olderKeys = mayBeCompacted()
+                        ? StrayKeys.search(client, topic, producer.partitions(), hasOtherId, progress)
+                        : StrayKeys.NONE;
+            } catch (ClientException e) {
+                throw ClientException.fatal("a tombstone must also delete its key in older versions of the schema,"
+                        + " but the search failed, so remove the cause or give the key's bytes with --key-type hex: "
+                        + e.needing(Operation.READ).getMessage());
+            }
+        }
+        return olderKeys;
+    }
+
+    /**
      * Returns a warning if the record gets another partitioner than the topic's newest keys follow.
      *
      * @param choose what the user types or does before the name of a partitioner
@@ -70,7 +107,7 @@ public final class KeyPlacement {
 
     private Partitioning partitioning() {
         if (partitioning == null) {
-            partitioning = chosen == null ? sample().partitioning(() -> KeySample.oldest(client, topic)) : chosen;
+            partitioning = chosen == null ? sample().partitioning(client) : chosen;
             producer.partitionBy(partitioning);
         }
         return partitioning;
@@ -91,9 +128,15 @@ public final class KeyPlacement {
 
     private StrayKeys search(Partitioning usual) {
         producer.flush();
+        int partitions = producer.partitions();
         try {
             return mayBeCompacted()
-                    ? StrayKeys.search(client, topic, producer.partitions(), usual, progress)
+                    ? StrayKeys.search(
+                            client,
+                            topic,
+                            partitions,
+                            (key, partition) -> usual.hash(key) % partitions != partition,
+                            progress)
                     : StrayKeys.NONE;
         } catch (ClientException e) {
             if (e.isDenial() && chosen != null) {

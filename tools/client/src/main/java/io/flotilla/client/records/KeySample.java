@@ -60,7 +60,7 @@ public final class KeySample {
     }
 
     /** Likewise reads the oldest keys. */
-    static KeySample oldest(KafkaClient client, String topic) {
+    private static KeySample oldest(KafkaClient client, String topic) {
         return of(client, topic, RecordQuery.Direction.FORWARD, new Position.Start());
     }
 
@@ -127,6 +127,11 @@ public final class KeySample {
                                 usual.types().isEmpty()
                                         ? "encode it with their schema, or " + choose + " hex"
                                         : choose + " " + usual.types()));
+    }
+
+    /** Returns the partitioner that new records of the topic should follow. May read the topic's oldest keys. */
+    public Partitioning partitioning(KafkaClient client) {
+        return partitioning(() -> oldest(client, topic));
     }
 
     /**

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record KeyShape(String description, String types, BiPredicate<byte[], RecordType> fits) {
     /** A zero and a schema's id. */
-    private static final int SCHEMA_PREFIX_BYTES = 5;
+    static final int SCHEMA_PREFIX_BYTES = 5;
 
     private static final int SHOWN_BYTES = 40;
 

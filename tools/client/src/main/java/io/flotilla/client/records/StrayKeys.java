@@ -13,20 +13,22 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The keys that have a value in another partition than a partitioner chooses, as after partitions were added.
+ * The keys that have a value where their usual tombstone misses it: in another partition than the partitioner chooses, as after partitions
+ * were added, or with another schema id.
  *
  * <p>A Bloom filter keeps the memory within 16 MiB, so this never misses a partition, but can name one too many. That happens to about one
  * in 100,000 up to four million stray keys, and more often beyond. For one thread.
  */
 @NullMarked
 final class StrayKeys {
-    static final StrayKeys NONE = new StrayKeys(Partitioning.JAVA, 0, 0);
+    static final StrayKeys NONE = new StrayKeys((key, partition) -> false, 0, 0);
 
     private static final int BITS_PER_RECORD = 32;
     private static final int MIN_BITS = 1 << 20;
@@ -44,7 +46,7 @@ final class StrayKeys {
             1_000,
             Decoder.NONE);
 
-    private final Partitioning usual;
+    private final BiPredicate<byte[], Integer> isStray;
     private final int partitions;
     private final int bits;
     private final BitSet filter = new BitSet();
@@ -52,8 +54,8 @@ final class StrayKeys {
     /** The partitions with a batch that is too large to read, which may hold any key. */
     private final BitSet unsearched = new BitSet();
 
-    private StrayKeys(Partitioning usual, int partitions, long records) {
-        this.usual = usual;
+    private StrayKeys(BiPredicate<byte[], Integer> isStray, int partitions, long records) {
+        this.isStray = isStray;
         this.partitions = partitions;
         this.bits = (int) Math.max(MIN_BITS, Math.min(MAX_BITS / BITS_PER_RECORD, records) * BITS_PER_RECORD);
     }
@@ -61,9 +63,11 @@ final class StrayKeys {
     /**
      * Reads the whole topic, and fails if it cannot read a partition.
      *
+     * @param isStray takes a key and its partition
      * @param progress takes the percentage that is done, after each fetch
      */
-    static StrayKeys search(KafkaClient client, String topic, int count, Partitioning usual, IntConsumer progress) {
+    static StrayKeys search(
+            KafkaClient client, String topic, int count, BiPredicate<byte[], Integer> isStray, IntConsumer progress) {
         List<TopicPartition> partitions = IntStream.range(0, count)
                 .mapToObj(number -> new TopicPartition(topic, number))
                 .toList();
@@ -74,7 +78,7 @@ final class StrayKeys {
                 .mapToLong(partition -> ends.getOrDefault(partition, 0L) - starts.getOrDefault(partition, 0L))
                 .toArray();
         long total = Arrays.stream(sizes).sum();
-        StrayKeys strays = new StrayKeys(usual, count, total);
+        StrayKeys strays = new StrayKeys(isStray, count, total);
         long covered = 0;
         for (TopicPartition partition : partitions) {
             long size = sizes[partition.partition()];
@@ -122,21 +126,17 @@ final class StrayKeys {
     }
 
     private void add(byte[] key, int partition) {
-        if (isStray(key, partition)) {
+        if (isStray.test(key, partition)) {
             bitsOf(key, partition).forEach(filter::set);
         }
     }
 
-    /** Returns the partitions that hold a key, except the partitioner's own. */
+    /** Returns the partitions that hold a key as a stray one. */
     IntStream partitionsOf(byte[] key) {
         return IntStream.range(0, partitions)
-                .filter(partition -> isStray(key, partition))
+                .filter(partition -> isStray.test(key, partition))
                 .filter(partition ->
                         unsearched.get(partition) || bitsOf(key, partition).allMatch(filter::get));
-    }
-
-    private boolean isStray(byte[] key, int partition) {
-        return usual.hash(key) % partitions != partition;
     }
 
     private IntStream bitsOf(byte[] key, int partition) {
