@@ -38,8 +38,10 @@ final class WithoutGroupsOption {
         if (!reasons.isEmpty()) {
             throw refusal(String.join("\n", reasons));
         } else if (link.mayLeaveUnknownGroups()) {
-            throw refusal("link " + link.name()
-                    + " does not copy all groups, and cannot tell now whether others read these topics");
+            throw refusal("link " + link.name() + " cannot tell whether it leaves a group behind, because it "
+                    + (link.paused()
+                            ? "is paused"
+                            : "has not read its source since this cluster's metadata leader changed"));
         }
     }
 

@@ -304,6 +304,34 @@ class StandbyTest {
     }
 
     @Test
+    void aLinkOfAllGroupsThatHasForgottenWhomItLeavesBehindNeedsConsent() throws Exception {
+        createGroup("orders", "billing");
+        must(standby, "topic create local -p 1");
+        must(standby, "group seek billing --create consumer --to-end --topic local");
+        must(standby, "mirror create primary --topics orders");
+        await(standby, "mirror status primary", "group billing would start here without a position in orders");
+        primary.close();
+        standby.close();
+        standby = start("standby", standby.address(), "primary", primary.address());
+
+        assertThat(run(standby, "mirror failover primary --yes", "").output())
+                .contains("cannot tell", "--without-groups");
+        must(standby, "mirror failover primary --without-groups --yes");
+    }
+
+    @Test
+    void aLinkThatHasReachedItsSourceSinceARestartNeedsNoConsent() throws Exception {
+        createGroup("orders", "billing");
+        must(standby, "mirror create primary --topics orders");
+        standby.close();
+        standby = start("standby", standby.address(), "primary", primary.address());
+        await(standby, "mirror status primary --json", status -> status.matches("(?s).*\"lastSync\\w*\": [^n].*"));
+        primary.close();
+
+        must(standby, "mirror failover primary --yes");
+    }
+
+    @Test
     void aPrimaryThatReturnsIsClosedUntilItIsReopenedOrPromoted() throws Exception {
         register(primary, "Order");
         must(primary, "topic create orders -p 1");

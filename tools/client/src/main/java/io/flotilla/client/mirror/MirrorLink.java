@@ -167,9 +167,12 @@ public record MirrorLink(
         return hazardsFor("missing_groups", Set.copyOf(promoted));
     }
 
-    /** Whether the link copies only some groups or none, and has not looked for the others since it was paused or the metadata leader changed. */
+    /**
+     * Whether {@link #groupsLeftBehind} may lack groups: a new metadata leader knows none until it has read the source, and a paused link
+     * does not look for those that its pattern leaves out.
+     */
     public boolean mayLeaveUnknownGroups() {
-        return !deleted && !".*".equals(groupPattern) && (paused || lastSyncMs == null);
+        return !deleted && (lastSyncMs == null || (paused && !".*".equals(groupPattern)));
     }
 
     private List<Hazard> hazardsFor(String kind, Set<String> affected) {
