@@ -10,6 +10,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.Redrive;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Partitioner;
 import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.Producer;
 import io.flotilla.testing.Await;
@@ -166,6 +167,40 @@ class RedriveTest {
                 .doesNotContain("not match");
         assertThat(succeeds("consume keyed --from-beginning --until-end --format %p"))
                 .matches("(\\d)\\s*\\1\\s*");
+    }
+
+    @Test
+    void followsLibrdkafkasKeysInAnotherTopic() {
+        assertPlacement(Partitioning.LIBRDKAFKA, "", Partitioning.LIBRDKAFKA);
+    }
+
+    @Test
+    void followsJavasKeysInAnotherTopic() {
+        assertPlacement(Partitioning.JAVA, "", Partitioning.JAVA);
+    }
+
+    @Test
+    void prefersANamedPartitioner() {
+        assertPlacement(Partitioning.LIBRDKAFKA, " --partitioner java", Partitioning.JAVA);
+    }
+
+    private void assertPlacement(Partitioning theirs, String option, Partitioning expected) {
+        deadJobs(List.of("a"));
+        String topic = name + "-keyed";
+        succeeds("topic create " + topic + " -p 7");
+        try (Producer producer = new Producer(client, topic, (short) -1, Compression.NONE)) {
+            producer.partitionBy(theirs);
+            for (int i = 0; i < 20; i++) {
+                producer.add(new NewRecord(("other " + i).getBytes(UTF_8), new byte[1], List.of(), null, null));
+            }
+            producer.flush();
+        }
+
+        succeeds("group redrive @ --yes --to " + topic + option);
+
+        int partition = new Partitioner(expected, 7, 0).partition(job("").key());
+        assertThat(succeeds("consume " + topic + " --from-beginning --until-end --format %p:%s\\n"))
+                .contains(partition + ":a\n");
     }
 
     @Test

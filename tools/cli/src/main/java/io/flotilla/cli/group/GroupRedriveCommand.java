@@ -47,8 +47,11 @@ final class GroupRedriveCommand implements Runnable {
     @Option(names = "--to", paramLabel = "TOPIC", description = "Send the jobs to this topic instead.")
     private @Nullable String target;
 
-    @Option(names = "--partitioner", paramLabel = "NAME", description = "For --to: java (default) or librdkafka.")
-    private Partitioning partitioning = Partitioning.JAVA;
+    @Option(
+            names = "--partitioner",
+            paramLabel = "NAME",
+            description = "For --to: java or librdkafka (default: as that topic's keys were hashed, or else java).")
+    private @Nullable Partitioning partitioning;
 
     @Option(
             names = "--allow-compacted",

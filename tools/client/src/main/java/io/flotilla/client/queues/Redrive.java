@@ -67,6 +67,8 @@ public final class Redrive implements AutoCloseable {
     /** Null until a job with a key goes to another topic. */
     private @Nullable KeySample targetKeys;
 
+    private Partitioning partitioning;
+
     private final DeadLetterReader reader;
     private final boolean leavesHiddenLetters;
     private final Map<String, RedriveTarget> targets = new TreeMap<>();
@@ -86,11 +88,12 @@ public final class Redrive implements AutoCloseable {
      * What the user chose.
      *
      * @param target without one, each job returns to its own topic
+     * @param partitioning without one, jobs follow the keys that the target has
      * @param allowDuplicates whether a job may return to its own topic although other groups read that
      */
     public record Options(
             @Nullable String target,
-            Partitioning partitioning,
+            @Nullable Partitioning partitioning,
             boolean allowCompacted,
             boolean allowDuplicates,
             Unverified unverified,
@@ -116,6 +119,7 @@ public final class Redrive implements AutoCloseable {
         this.client = client;
         this.queue = queue;
         this.options = options;
+        this.partitioning = Objects.requireNonNullElse(options.partitioning(), Partitioning.JAVA);
         this.warnings = warnings;
         if (options.target() != null) {
             targets.put(options.target(), checkedTarget(options.target()));
@@ -250,17 +254,19 @@ public final class Redrive implements AutoCloseable {
         }
         if (targetKeys == null && job.key() != null && !target.topic().equals(source.topic())) {
             targetKeys = KeySample.of(client, target.topic());
+            partitioning = options.partitioning() == null ? targetKeys.partitioning(client) : partitioning;
         }
         // Compaction removes aborted records, and the readers of another topic may skip them.
         AbortedJobs delivered = target.compacted() || !target.topic().equals(source.topic()) ? null : aborted;
-        NewRecord placed = target.place(AbortedJobs.labeled(job, delivered == null ? null : letter), source);
+        NewRecord placed =
+                target.place(AbortedJobs.labeled(job, delivered == null ? null : letter), source, partitioning);
         if (delivered != null
                 && delivered.includes(
                         letter, new TopicPartition(target.topic(), Objects.requireNonNull(placed.partition())))) {
             return Outcome.SENT_BEFORE_ABORT;
         }
         if (!target.takes(placed)) {
-            placed = target.place(AbortedJobs.labeled(job, null), source);
+            placed = target.place(AbortedJobs.labeled(job, null), source, partitioning);
             if (!target.takes(placed)) {
                 throw tooLarge(letter, target);
             }
@@ -347,7 +353,7 @@ public final class Redrive implements AutoCloseable {
             throw ClientException.fatal(
                     "topic " + topic + " does not exist; create it, or send the jobs to another topic");
         }
-        RedriveTarget target = RedriveTarget.of(client, topic, options.partitioning());
+        RedriveTarget target = RedriveTarget.of(client, topic);
         if (target.compacted() && !options.allowCompacted()) {
             throw ClientException.fatal(
                     "topic " + topic + " is compacted, so an old job would replace a newer record with its key;"
@@ -388,7 +394,7 @@ public final class Redrive implements AutoCloseable {
         }
         if (targetKeys != null) {
             targetKeys
-                    .warning(options.partitioning(), "use flotilla group redrive --partitioner")
+                    .warning(partitioning, "use flotilla group redrive --partitioner")
                     .ifPresent(warning -> cautions.add("Warning: " + warning + "."));
         }
         if (aborted != null && aborted.gaveUp()) {

@@ -20,19 +20,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A topic that a redrive writes to. */
-record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean compacted, Partitioning partitioning) {
-    static RedriveTarget of(KafkaClient client, String topic, Partitioning partitioning) {
+record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean compacted) {
+    static RedriveTarget of(KafkaClient client, String topic) {
         Map<String, String> settings = new Configs(client).values(Configs.Resource.TOPIC, topic);
         return new RedriveTarget(
                 topic,
                 client.topic(topic, false).partitions().size(),
                 Integer.parseInt(Objects.requireNonNull(settings.get("max.message.bytes"))),
-                settings.getOrDefault("cleanup.policy", "").contains("compact"),
-                partitioning);
+                settings.getOrDefault("cleanup.policy", "").contains("compact"));
     }
 
     /** A job returns to its own partition; in another topic its key chooses. It gets the present time, so its retention starts again. */
-    NewRecord place(Record job, TopicPartition source) {
+    NewRecord place(Record job, TopicPartition source, Partitioning partitioning) {
         byte[] key = job.key() == null ? null : ByteBufUtil.getBytes(job.key());
         byte[] value = job.value() == null ? null : ByteBufUtil.getBytes(job.value());
         int partition = source.topic().equals(topic) && source.partition() < partitions

@@ -10,7 +10,6 @@ import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.DeadLetterReader;
 import io.flotilla.client.queues.Redrive;
 import io.flotilla.client.records.Excerpt;
-import io.flotilla.client.records.Partitioning;
 import io.flotilla.console.records.Rendering;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;
@@ -129,7 +128,7 @@ public final class DeadLettersPage {
         String to = visit.name("to");
         Redrive.Options options = new Redrive.Options(
                 to.isEmpty() ? null : to,
-                Partitioning.JAVA,
+                null,
                 false,
                 !visit.text("duplicates").isEmpty(),
                 Redrive.Unverified.STOP,
