@@ -61,7 +61,7 @@ public final class ClusterGrowth {
 
     /** Writes the new brokers' directories, and returns the larger cluster. */
     public LocalCluster create() throws IOException {
-        String text = Files.readString(template.properties());
+        String text = PropertyFiles.read(template.properties());
         LocalRacks racks = new LocalRacks(cluster);
         for (int id = firstId; id < firstId + count; id++) {
             Path dir = Files.createDirectories(LocalCluster.brokerDir(cluster.dir(), id));
@@ -92,9 +92,8 @@ public final class ClusterGrowth {
                         key, Files.readString(template.properties().resolveSibling(LocalSecurity.KEY_FILE)));
                 own.put("ssl.keystore.location", key.toString());
             }
-            PropertyFiles.writePrivate(
-                    dir.resolve("server.properties"),
-                    PropertyFiles.with(text.replaceFirst("^# Broker \\d+", "# Broker " + id), own));
+            PropertyFiles.rewrite(
+                    dir.resolve("server.properties"), text.replaceFirst("^# Broker \\d+", "# Broker " + id), own);
         }
         return LocalCluster.open(cluster.dir());
     }

@@ -114,7 +114,7 @@ public final class LocalBroker {
 
     /** Puts properties into the broker's file, and keeps its other lines. */
     void write(Map<String, String> settings) throws IOException {
-        PropertyFiles.writePrivate(properties(), PropertyFiles.with(Files.readString(properties()), settings));
+        PropertyFiles.rewrite(properties(), PropertyFiles.read(properties()), settings);
     }
 
     HostPort metricsAddress() {

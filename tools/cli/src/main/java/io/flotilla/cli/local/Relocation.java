@@ -229,7 +229,7 @@ public final class Relocation {
                         .filter(entry -> entry.value().strip().equals(old))
                         .forEach(entry -> changes.put(entry.name(), authority.toString()));
                 if (!changes.isEmpty()) {
-                    PropertyFiles.writePrivate(file, PropertyFiles.with(Files.readString(file), changes));
+                    PropertyFiles.rewrite(file, PropertyFiles.read(file), changes);
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.flotilla.cli.local;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes that stand in for brokers, started and stopped as the real ones are. */
 @Tag("ci")
@@ -58,6 +62,22 @@ class LocalClusterTest {
         assertThat(grown.brokers().get(1).consoleUrl()).contains("http://127.0.0.1:" + (basePort + 653));
         assertThat(grown.with(Map.of("console.listener", "")).brokers())
                 .allMatch(broker -> broker.consoleUrl().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-8"})
+    void aCommentKeepsItsBytesWhenSettingsChangeAndBrokersAreAdded(Charset charset) throws Exception {
+        // In UTF-8, the ring's last byte is Latin-1's control character for a new line.
+        byte[] comment = "# f\u00fcr \u00c5 num.partitions=2\n".getBytes(charset);
+        Path file = LocalCluster.create(dir, 1, basePort).brokers().get(0).properties();
+        Files.write(file, comment, StandardOpenOption.APPEND);
+
+        LocalCluster changed = LocalCluster.open(dir).with(Map.of("num.partitions", "5"));
+
+        for (LocalBroker broker : new ClusterGrowth(changed, 1).create().brokers()) {
+            assertThat(Files.readString(broker.properties(), ISO_8859_1))
+                    .contains(new String(comment, ISO_8859_1), "\nnum.partitions=5\n");
+        }
     }
 
     @Test
