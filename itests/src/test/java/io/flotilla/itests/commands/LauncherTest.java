@@ -92,6 +92,44 @@ final class LauncherTest {
     }
 
     @Test
+    void onlyAFirstStartSaysThatItTrainsOnce() throws IOException {
+        write("tools/release", "JAVA_VERSION=\"25.0.2\"\n");
+        write("lib/a.jar", "");
+
+        assertThat(flotilla("linux-gnu", "start").errors()).contains("Preparing", "(once)");
+        assertThat(flotilla("linux-gnu", "warm-up").errors())
+                .contains("Preparing")
+                .doesNotContain("once");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"warm-up", "start"})
+    void theFilesOfAKilledTrainingGoAndThoseOfARunningOneStay(String next) throws IOException {
+        write("tools/release", "JAVA_VERSION=\"25.0.2\"\n");
+        write("tools/bin/java", """
+                #!/bin/sh
+                for option; do
+                  case $option in -XX:AOTCacheOutput=*) echo classes > "${option#*=}" ;; esac
+                done
+                if [ -e doomed ]; then rm doomed; kill -9 $PPID; fi
+                """);
+        write("lib/a.jar", "");
+        flotilla("linux-gnu", "start").orFail();
+        write("doomed", "");
+        assertThat(flotilla("linux-gnu", "warm-up").exit()).isNotZero();
+        assertThat(home.toFile().list()).anyMatch(name -> name.contains(".archive."));
+        String running = "classes-1.archive." + ProcessHandle.current().pid();
+        write(running + "/log", "");
+
+        flotilla("linux-gnu", next).orFail();
+
+        assertThat(home.toFile().list())
+                .anyMatch(name -> name.endsWith(".archive"))
+                .filteredOn(name -> name.contains(".archive."))
+                .containsExactly(running);
+    }
+
+    @Test
     void aCheckoutBuildsOnceAndShowsItsProgress() throws IOException {
         checkoutWithMaven("""
                 echo '[INFO] Building Flotilla: wire 1.0     [2/12]'

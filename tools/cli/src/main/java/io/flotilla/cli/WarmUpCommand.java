@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code flotilla warm-up}: three brokers, the usual commands and a load, in this one process, on data that is thrown away.
- * {@code bin/flotilla} runs it once and has the JVM write down at its exit which classes that took, so that brokers
+ * {@code bin/flotilla} runs it and has the JVM write down at its exit which classes that took, so that brokers
  * and commands need not load and check them one by one whenever they start.
  */
 @Command(
