@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
  * {@code flotilla.log}, to which every start appends.
  */
 public final class BrokerProcess {
+    /** Every scrape sends it. A secured broker beyond loopback needs it as its {@code metrics.token}. */
+    public static final String METRICS_TOKEN = "the-metrics-token-of-a-test-cluster";
+
     /** As {@code bin/flotilla} sets them. The JVM that writes a class archive needs the same as those that use it. */
     public static final String[] NATIVE_ACCESS = {
         "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"
@@ -195,6 +198,7 @@ public final class BrokerProcess {
     private HttpURLConnection open(String path) throws IOException {
         URI address = URI.create("http://" + site.metricsAddress() + path);
         HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
+        connection.setRequestProperty("Authorization", "Bearer " + METRICS_TOKEN);
         connection.setConnectTimeout(HTTP_LIMIT_MS);
         connection.setReadTimeout(HTTP_LIMIT_MS);
         return connection;

@@ -7,6 +7,7 @@ import io.flotilla.itests.chaos.DiskFaults;
 import io.flotilla.itests.chaos.SlowMachines;
 import io.flotilla.itests.chaos.Switch;
 import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.BrokerProcess;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
@@ -167,6 +168,9 @@ final class Deployment {
         properties.putAll(store.catalogProperties());
         properties.putAll(ICEBERG);
         releases.put(id, release);
+        if (!runsPreviousRelease(id)) {
+            properties.put("metrics.token", BrokerProcess.METRICS_TOKEN);
+        }
         primary.startBroker(id, release, properties);
     }
 
