@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -149,6 +150,20 @@ final class FixtureTest {
         new GroupFixture(clients).assertWhole();
         new UndoFixture(new Cli(clients)).assertWhole();
         new RecoveryFixture(clients, data).assertWhole();
+    }
+
+    @Test
+    void aRestoreOfFormat9ContinuesAtItsAdoptedCut() throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-restored"))) {
+            CutFixture fixture = new CutFixture(cluster);
+            fixture.unzip();
+            fixture.assertStored();
+
+            fixture.assertWhole();
+
+            assertThat(cluster.stop(1)).isZero();
+            cluster.assertLogsClean();
+        }
     }
 
     /** A sole replica leads whatever the verdict is, so this opens the logs as if they had peers. */
