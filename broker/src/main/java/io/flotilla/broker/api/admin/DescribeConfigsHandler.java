@@ -32,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * DescribeConfigs. Topics and groups are described by any broker, a broker by itself, because its properties file is known to nobody else;
@@ -170,8 +171,8 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
             checkThisBroker(resource);
             SortedMap<String, Property<?>> properties = new TreeMap<>(BrokerSettings.described());
             // Per-listener settings have no fixed names.
-            image.brokerConfigs(config.nodeId())
-                    .keySet()
+            Stream.of(image.brokerConfigs(config.nodeId()), image.clusterConfigs())
+                    .flatMap(stored -> stored.keySet().stream())
                     .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
             config.explicit().keySet().stream()
                     .filter(name -> name.startsWith("listener.name.")

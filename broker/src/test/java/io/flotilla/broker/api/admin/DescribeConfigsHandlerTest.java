@@ -132,6 +132,16 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
+    void aBrokerHasTheListenersLimitThatIsSetForAllBrokers() {
+        String limit = "listener.name.plaintext.max.connections";
+        set(BROKER, "", limit, "900");
+
+        assertThat(describe(BROKER, "0", limit))
+                .extracting(Config::value, Config::configSource)
+                .containsExactly(tuple("900", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.code()));
+    }
+
+    @Test
     void aDeletedThrottleHasNoValue() {
         for (String rate : List.of(
                 "leader.replication.throttled.rate",
