@@ -6,7 +6,7 @@ request
   action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over, 8 hold a promotion, 9 end a trial, 10 copy again
   topics          string? = null   # create, update: what to mirror; 5 to 8 and 10: which topics. Null: unchanged, or all
   groups          string? = null   # create, update. Null: all, or unchanged. Empty: none
-  acls            int8 = -1        # create, update: 1 copies ACLs, 0 does not. -1: 0, or unchanged
+  acls            int8 = -1        # create, update: 1 copies ACLs, 0 does not. -1: 0, or unchanged; without an authorizer, it refuses new topics that have ACLs
   bytesPerSecond  int64            # create, update: -1 for no limit. 0: no limit, or unchanged
   dryRun          bool
   allowSplitGroups bool tag 0      # promote: also if a group has worked on both clusters

@@ -60,6 +60,26 @@ public record MirroredAcls(SortedSet<Acl> copied, List<Skipped> ignored, List<Sk
                 Collections.unmodifiableSortedSet(acls.copied), List.copyOf(acls.ignored), List.copyOf(acls.refused));
     }
 
+    /** Returns those of the topics to which any of the resources' ACLs applies, also one that a link would not copy. */
+    public static SortedSet<String> coveredTopics(
+            List<DescribeAclsResponse.Resource> resources, NavigableSet<String> topics) {
+        SortedSet<String> covered = new TreeSet<>();
+        for (DescribeAclsResponse.Resource resource : resources) {
+            String name = resource.resourceName();
+            if (resource.resourceType() != ResourceType.TOPIC.code()) {
+                continue;
+            }
+            if (resource.patternType() != LITERAL) {
+                covered.addAll(topics.subSet(name, name + Character.MAX_VALUE));
+            } else if (name.equals(ResourcePattern.WILDCARD)) {
+                return topics;
+            } else if (topics.contains(name)) {
+                covered.add(name);
+            }
+        }
+        return covered;
+    }
+
     /** Describes an ACL with its resource. */
     public static String describe(Acl acl) {
         return acl.describe() + " " + acl.pattern().type() + " " + acl.pattern().name();

@@ -124,6 +124,7 @@ final class Inspection {
                                 .ifPresent(clause -> warnings.add(0, "The " + clause)))
                         .thenCompose(nothing -> checkGroups(source, pattern, topics))
                         .thenCompose(nothing -> checkAcls(source))
+                        .thenCompose(nothing -> checkExposure(source, topics))
                         .thenCompose(nothing -> checkBrokers())
                         .thenCompose(nothing -> source.mirrors())
                         .thenCompose(theirs -> Futures.inChunks(
@@ -273,6 +274,30 @@ final class Inspection {
             acls.refused()
                     .forEach(acl ->
                             warn("The ACL '" + acl.acl() + "' is not copied: " + acl.reason() + "; " + acl.advice()));
+        });
+    }
+
+    /** Without an authorizer, every client can read a mirror. A request that says not to copy ACLs accepts that. */
+    private CompletableFuture<Void> checkExposure(SourceView source, List<String> topics) {
+        List<String> added = topics.stream()
+                .filter(name -> !TopicSync.isOwn(image, link, name))
+                .toList();
+        if (request.acls() >= 0
+                || request.topics() == null
+                || added.isEmpty()
+                || AuthorizerConfig.isOn(services.config())) {
+            return Futures.done();
+        }
+        return source.withAcls(added).thenAccept(exposed -> {
+            if (!exposed.isEmpty()) {
+                throw new ApiException(
+                        ErrorCode.SECURITY_DISABLED,
+                        "ACLs protect " + GroupTopics.some(exposed)
+                                + " at the source, but every client of this cluster could read the mirrors. Set "
+                                + AuthorizerProperties.AUTHORIZER
+                                + " on every broker and add --acls, or accept that with "
+                                + (existing == null ? "--without-acls" : "--no-acls"));
+            }
         });
     }
 

@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -180,6 +181,14 @@ final class SourceView {
             }
             return MirroredAcls.of(response.resources(), groupsCount);
         });
+    }
+
+    /** Returns those of the topics that have ACLs; none if the source does not list its ACLs. Never fails. */
+    CompletableFuture<List<String>> withAcls(List<String> topics) {
+        return source.any(broker -> broker.call(MirroredAcls.request()))
+                .handle((response, failure) -> response == null
+                        ? List.of()
+                        : List.copyOf(MirroredAcls.coveredTopics(response.resources(), new TreeSet<>(topics))));
     }
 
     /** Asks a Flotilla source which of its topics are or were mirrors. Kafka, and brokers that do not answer, report none. */

@@ -63,9 +63,16 @@ abstract class LinkCommand implements Runnable {
         @Option(names = "--acls", description = "Copy ACLs.")
         private boolean acls;
 
+        @Option(
+                names = "--without-acls",
+                description =
+                        "Go on although ACLs protect the topics at the source, and this cluster has no authorizer.")
+        private boolean withoutAcls;
+
         @Override
         public void run() {
-            alter(Action.CREATE, topics, acls, "Created");
+            new Usage(spec).requireAtMostOne("--acls", "--without-acls");
+            alter(Action.CREATE, topics, (acls || withoutAcls) ? acls : null, "Created");
         }
     }
 

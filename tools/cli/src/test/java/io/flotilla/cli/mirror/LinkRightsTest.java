@@ -79,9 +79,45 @@ class LinkRightsTest {
     }
 
     @Test
+    void aTopicWithAclsGetsAMirrorThatEveryoneCanReadOnlyWithConsent() {
+        must(source, "topic create pay.salaries -p 1");
+        must(source, "acl create --user ANONYMOUS --topic pay. --prefixed --operation read,describe_configs");
+
+        Result refused = run(standby, "mirror create old --topics .*");
+        assertThat(refused.exit()).as(refused.output()).isOne();
+        assertThat(refused.output()).contains("pay.salaries", "--without-acls").doesNotContain("orders");
+        assertThat(run(standby, "mirror status").output()).contains("no mirror links");
+
+        must(standby, "mirror create old --topics pay.* --without-acls");
+        await("topic list", "pay.salaries");
+        must(standby, "mirror update old --topics pay.*|orders");
+    }
+
+    @Test
+    void aLinkOfOpenTopicsNeedsConsentOnlyToAddOneWithAcls() {
+        must(source, "topic create salaries -p 1");
+        must(source, "acl create --user ANONYMOUS --topic salaries --operation read,describe_configs");
+        must(source, "acl create --user ANONYMOUS --group orders --operation read");
+        must(standby, "mirror create old --topics orders");
+
+        Result refused = run(standby, "mirror update old --topics .*");
+        assertThat(refused.exit()).as(refused.output()).isOne();
+        assertThat(refused.output()).contains("salaries", "--no-acls");
+        must(standby, "mirror update old --topics .* --no-acls");
+    }
+
+    @Test
+    void aLinkThatMayNotListAclsNeedsNoConsent() {
+        must(source, "acl create --user ANONYMOUS --topic orders --operation read,describe_configs");
+        must(source, "acl create --user admin --cluster --operation all");
+
+        must(standby, "mirror create old --topics orders");
+    }
+
+    @Test
     void healthAsksForTheRightToCloseATopic() throws Exception {
         must(source, "acl create --user ANONYMOUS --topic orders --operation read,describe_configs");
-        must(standby, "mirror create old --topics orders");
+        must(standby, "mirror create old --topics orders --without-acls");
         await("mirror status old", "caught up");
         source.close();
         must(standby, "mirror failover old --yes");
