@@ -101,7 +101,7 @@ final class DisasterRecoveryTest {
         S3RestoreTest.wipeAndRestart(cluster.brokers());
         cluster.awaitLogin(admin);
         assertThat(admin.cli().out("user list")).doesNotContain("shop");
-        admin.cli().out("cluster restore --yes --from " + lost);
+        admin.cli().out("cluster restore --yes --allow-skipped-input --from " + lost);
 
         assertThat(records(admin.clients())).isEqualTo(before);
     }

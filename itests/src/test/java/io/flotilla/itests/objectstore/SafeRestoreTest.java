@@ -185,7 +185,8 @@ final class SafeRestoreTest {
     @Tag("ci")
     void routineExpirySkippedWorkAndBorrowedObjectsOnlyWarn() throws Exception {
         Cli lost = clusters.start(1, Map.of());
-        fill(lost, "connect-offsets", "");
+        // As with sink connectors only.
+        lost.out("topic create connect-offsets -p 1");
         fill(lost, "tiered", " -c remote.storage.enable=true");
         lost.out(
                 "topic create late -p 1 -c remote.storage.enable=true -c backup.enable=false -c remote.copy.lag.ms=60000");
@@ -204,7 +205,26 @@ final class SafeRestoreTest {
         assertThat(fresh.run("topic restore tiered --as rescued").orFail().errors())
                 .contains("goes on deleting them");
         assertThat(fresh.run("cluster restore --yes").orFail().errors())
-                .contains("busy: 1 of 4 offsets", "source connectors may skip", "topic late delayed")
-                .doesNotContain("0.4.0");
+                .contains("busy: 1 of 4 offsets", "topic late delayed")
+                .doesNotContain("0.4.0", "source connectors");
+    }
+
+    @Test
+    @Tag("ci")
+    void theOffsetsOfSourceConnectorsReturnOnlyWithConsent() throws Exception {
+        Cli lost = clusters.start(1, Map.of());
+        fill(lost, "connect-offsets", "");
+        fill(lost, "orders", "");
+        clusters.saveAndDestroy(lost);
+
+        Cli fresh = clusters.start(1, Map.of());
+        for (String restore : List.of("cluster restore --yes", "topic restore connect-offsets")) {
+            assertThat(fresh.failure(restore)).contains("topic connect-offsets", "--allow-skipped-input");
+        }
+        assertThat(fresh.out("topic list")).doesNotContain("orders", "connect-offsets");
+
+        fresh.out("topic restore orders");
+        fresh.out("cluster restore --yes --allow-skipped-input");
+        assertThat(count(fresh, "connect-offsets")).isEqualTo(count(fresh, "orders"));
     }
 }

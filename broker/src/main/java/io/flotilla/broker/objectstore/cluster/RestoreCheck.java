@@ -160,18 +160,11 @@ public final class RestoreCheck {
         if (!returning.stream().allMatch(SavedOffsets::hasRewinds)) {
             findings.add(OLD_OFFSETS);
         }
-        List<String> ofConnect = connectTopics(saved);
         for (SavedCluster.Topic topic : saved.topics()) {
             if (topic.lagsByChoice() && (created.contains(topic.topicId()) || !returning.isEmpty())) {
                 findings.add("topic " + topic.name()
                         + " delayed or stopped its uploads, and the groups that wrote to it will not repeat its lost records;"
                         + " move them back with `flotilla group seek`");
-            }
-            if (created.contains(topic.topicId())
-                    && ofConnect.contains(topic.name())
-                    && topic.name().contains("offset")) {
-                findings.add("source connectors may skip input, because topic " + topic.name()
-                        + " can be ahead of their saved records; move their offsets back in Kafka Connect");
             }
         }
         return findings;

@@ -69,6 +69,11 @@ public final class RestoreOptions {
     @Option(names = "--without-state", description = "Go on although Streams or Connect would lack state topics.")
     private boolean withoutState;
 
+    @Option(
+            names = "--allow-skipped-input",
+            description = "Go on although source connectors could skip input whose records were lost.")
+    private boolean allowSkippedInput;
+
     @Option(names = "--keep-expired", description = "Set retention.ms=-1 on topics with records past their retention.")
     private boolean keepExpired;
 
@@ -97,6 +102,7 @@ public final class RestoreOptions {
         risks.removeIf(risk -> switch (risk) {
             case NO_ACLS -> !withoutAcls;
             case NO_STATE -> !withoutState;
+            case SKIPPED_INPUT -> !allowSkippedInput;
             case NO_CUT -> !newestRecords;
             case UNFIT_CUT -> !atCut;
             case EXPIRED -> !dropExpired;

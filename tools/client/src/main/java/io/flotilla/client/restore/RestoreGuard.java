@@ -10,11 +10,13 @@ import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.FinishRestoreRequest;
 import io.flotilla.wire.message.FinishRestoreResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
+import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Looks for each {@link RestoreRisk} before a restore, and records the restore's end. Methods throw {@link ClientException}. */
 public final class RestoreGuard {
@@ -77,6 +79,11 @@ public final class RestoreGuard {
         found.withoutState().forEach(finding -> add(RestoreRisk.NO_STATE, finding));
         restore.warnings().addAll(found.skippedWork());
         Set<String> absent = Set.copyOf(found.absent());
+        List<String> ofConnect =
+                StateTopics.ofConnect(Stream.concat(restore.saved.topicsOf(source).stream(), chosen.stream())
+                        .map(Topic::name)
+                        .distinct()
+                        .toList());
         for (int i = 0; i < chosen.size(); i++) {
             Topic topic = chosen.get(i);
             if (absent.contains(topic.name())) {
@@ -85,6 +92,14 @@ public final class RestoreGuard {
                         describe(topic, restore.options.beforeRecovery() || restore.options.supersededMs() != 0);
                 inspectRetention(topic, records);
                 inspectCut(records);
+                // Sink connectors leave the topic empty. A topic that this cluster deleted is not ahead of its other
+                // topics.
+                if (ofConnect.contains(topic.name())
+                        && topic.name().contains("offset")
+                        && records.saved() > 0
+                        && !topic.own()) {
+                    add(RestoreRisk.SKIPPED_INPUT, "topic " + topic.name() + " has their offsets");
+                }
             }
         }
     }

@@ -11,6 +11,9 @@ public enum RestoreRisk {
     NO_STATE(
             "applications would resume without their state, and compute wrong results",
             "To go on, add --without-state, and reset them before they start."),
+    SKIPPED_INPUT(
+            "source connectors could skip input, because their saved offsets can be ahead of their saved records",
+            "To go on, add --allow-skipped-input, and move their offsets back in Kafka Connect before they run."),
     NO_CUT(
             "transactions could return in some partitions and not in others, because the restore has no cut to end at",
             "To go on, add --newest-records, and check the last transactions before applications start."),
