@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "return",
         description = {
             "Go back to Kafka: append what was written since the promotion, at the same offsets, and move the groups.",
-            "It deletes nothing, and resumes if you repeat it. Exits with 1 if a partition is blocked, or applications still run here."
+            "It deletes nothing, and resumes if you repeat it. Exits with 1 if a partition is blocked, a share group would lose its position, or applications still run here."
         })
 final class ReturnCommand implements Callable<Integer> {
     @Spec
@@ -53,6 +53,9 @@ final class ReturnCommand implements Callable<Integer> {
             description = "Do it. Without this, only show whether the way is open, and how long it takes.")
     private boolean yes;
 
+    @Option(names = "--without-groups", description = "Go on although share groups would repeat or skip jobs on Kafka.")
+    private boolean withoutGroups;
+
     @Option(names = "--json", description = "Print JSON; with --follow, one line every few seconds.")
     private boolean json;
 
@@ -67,8 +70,8 @@ final class ReturnCommand implements Callable<Integer> {
                         new TrialReporter(client, name, text -> line.note("warning: " + Escapes.line(text)))) {
             client.setTimeoutMs(SourceOption.TIMEOUT_MS);
             output = new ReturnOutput(name, spec.commandLine().getOut(), line, json);
-            MirrorReturn back =
-                    new MirrorReturn(client, kafka, new MirrorReturn.Selection(name, topics(client)), trial, output);
+            MirrorReturn back = new MirrorReturn(
+                    client, kafka, new MirrorReturn.Selection(name, topics(client), withoutGroups), trial, output);
             if (yes) {
                 report = follow ? back.follow(output::following) : back.finish();
             } else {

@@ -95,6 +95,32 @@ class ReturnCommandTest {
     }
 
     @Test
+    void aShareGroupThatWorkedHereStopsTheReturnUntilKafkaHasItsPosition() {
+        promote("jobs");
+        produce(here, "jobs", "3", "4");
+        run(0, here, "group seek @-workers --create share --topic @-jobs --to-offset 4");
+
+        String problem = "problem: share group " + name("workers");
+        assertThat(goBack(1, "")).contains(problem);
+        assertThat(goBack(1, "--yes")).contains(problem, "--without-groups").doesNotContain("Start the applications");
+        run(0, kafka, "group seek @-workers --create share --topic @-jobs --to-offset 1");
+        assertThat(goBack(1, "")).contains(problem, name("jobs") + "-0 at 4");
+        goBack(0, "--without-groups");
+
+        run(0, kafka, "group seek @-workers --topic @-jobs --to-offset 4 --yes");
+        goBack(0, "--yes");
+    }
+
+    @Test
+    void aShareGroupOfATopicThatStaysDoesNotStopTheReturn() {
+        promote("out");
+        run(0, here, "topic create local-@ --partitions 1");
+        run(0, here, "group seek @-workers --create share --topic local-@ --to-start");
+
+        assertThat(goBack(0, "--yes")).doesNotContain("share group");
+    }
+
+    @Test
     void theLinksCopyOfAnOffsetDoesNotUndoASeekOnKafka() throws Exception {
         mirror("in", "out");
         commit(kafka, "stayed", "in", 3);

@@ -6,6 +6,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.CommittedOffsets;
+import io.flotilla.client.groups.ShareOffsets;
 import io.flotilla.client.topics.OffsetQuery;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
@@ -163,6 +164,14 @@ final class ClusterView {
             }
         }
         return commits;
+    }
+
+    /** Returns a share group's start offsets. */
+    Map<TopicPartition, Long> shareStarts(String group) {
+        ShareOffsets.Figures figures = new ShareOffsets(client, client.retrying(() -> client.coordinator(group)))
+                .readAll(List.of(group))
+                .get(group);
+        return figures == null ? Map.of() : figures.starts();
     }
 
     /** Commits for a group without members. */

@@ -41,8 +41,13 @@ public final class MirrorReturn {
     private static final long IDLE_MS = 100;
     private static final long RETRY_MS = 500;
 
-    /** The link, and the names of the topics that return: promoted ones, and those created since. */
-    public record Selection(String link, Predicate<String> topics) {}
+    /**
+     * What returns.
+     *
+     * @param topics the names of promoted topics, and of those created since
+     * @param withoutShareGroups whether share groups may repeat or skip jobs on Kafka
+     */
+    public record Selection(String link, Predicate<String> topics, boolean withoutShareGroups) {}
 
     /** Hears how the work goes. */
     public interface Listener {
@@ -57,6 +62,7 @@ public final class MirrorReturn {
     private final ClusterView kafka;
     private final TrialReporter trial;
     private final Listener listener;
+    private final boolean withoutShareGroups;
     private final Set<String> warnings = new LinkedHashSet<>();
     private final ReturnCatalog catalog;
     private final ReturnChecks checks;
@@ -72,6 +78,7 @@ public final class MirrorReturn {
         this.kafka = new ClusterView(source, "Kafka");
         this.trial = trial;
         this.listener = listener;
+        this.withoutShareGroups = selection.withoutShareGroups();
         this.catalog = new ReturnCatalog(here, kafka, selection, warnings::add);
         this.checks = new ReturnChecks(here, kafka, ReturnProgress.id(selection.link()));
         this.reader = new ReturnReader(here);
@@ -106,7 +113,8 @@ public final class MirrorReturn {
             });
             requireNoStall();
             warnOfFillers(work);
-            return report(ReturnReport.State.OPEN, work, groups.names(), groups.obstacles());
+            return report(ReturnReport.State.OPEN, work, groups.names(), groups.obstacles())
+                    .plus(leftBehind(groups));
         });
     }
 
@@ -138,6 +146,7 @@ public final class MirrorReturn {
             List<String> names = groups.names();
             List<String> active = groups.active();
             List<String> problems = new ArrayList<>(groups.move());
+            problems.addAll(leftBehind(groups));
             active.forEach(group -> problems.add(
                     "group " + group + " still has members here; stop them, or wait until their sessions expire"));
             busyTopics()
@@ -192,6 +201,10 @@ public final class MirrorReturn {
         trial.cycle(isCurrent && stalls.isEmpty() && groups.isCurrent(), report.allProblems());
         stalls.stream().findFirst().ifPresent(trial::failed);
         return report.plus(stalls.stream().map(stall -> stall + "; retrying").toList());
+    }
+
+    private List<String> leftBehind(ReturnGroups groups) {
+        return withoutShareGroups ? List.of() : groups.shareGroupsLeftBehind();
     }
 
     private void createMissing() {

@@ -43,6 +43,8 @@ final class ReturnGroups {
 
     private final Set<String> streamsGroups = new HashSet<>();
 
+    private List<Groups.Listed> shareGroups = List.of();
+
     /** Since the last {@link #read}. */
     private final Set<String> problems = new TreeSet<>();
 
@@ -78,10 +80,11 @@ final class ReturnGroups {
         List<Groups.Listed> listed = groups.list();
         waiting.keySet().retainAll(listed.stream().map(Groups.Listed::id).collect(Collectors.toSet()));
         Map<Groups.Listed, Map<TopicPartition, ClusterView.Commit>> commits = new HashMap<>();
+        shareGroups =
+                listed.stream().filter(group -> group.type() == GroupType.SHARE).toList();
         for (Groups.Listed group : listed) {
-            if (group.type() == GroupType.SHARE) {
-                warnings.accept("the progress of share group " + group.id() + " does not travel");
-            } else if (!RedriveGroups.includes(group.id())
+            if (group.type() != GroupType.SHARE
+                    && !RedriveGroups.includes(group.id())
                     && !ReturnProgress.isKeptIn(group.id())
                     && !waiting.containsKey(group.id())) {
                 try {
@@ -147,6 +150,43 @@ final class ReturnGroups {
     List<String> obstacles() {
         waiting.values().forEach(group -> plan(group, problems::add));
         return List.copyOf(problems);
+    }
+
+    /** Returns a problem for each share group that is further in a selected topic here than on Kafka. Their positions do not travel. */
+    List<String> shareGroupsLeftBehind() {
+        List<String> found = new ArrayList<>();
+        for (Groups.Listed group : shareGroups) {
+            SortedMap<TopicPartition, Long> ours = new TreeMap<>(here.shareStarts(group.id()));
+            ours.keySet()
+                    .removeIf(id -> catalog.find(id).isEmpty()
+                            && catalog.staying(id)
+                                    .filter(ReturnCatalog.Staying::isSelected)
+                                    .isEmpty());
+            Map<TopicPartition, Long> theirs = ours.isEmpty() ? Map.of() : shareStartsOnKafka(group.id());
+            ours.entrySet().removeIf(each -> each.getValue() <= theirs.getOrDefault(each.getKey(), -1L));
+            if (!ours.isEmpty()) {
+                found.add(
+                        "share group %s would repeat or skip jobs on Kafka, because its position does not travel; set its start offsets there with kafka-share-groups.sh (%s), or add --without-groups"
+                                .formatted(
+                                        group.id(),
+                                        some(ours.entrySet().stream()
+                                                .map(each -> each.getKey() + " at " + each.getValue())
+                                                .toList())));
+            }
+        }
+        return found;
+    }
+
+    /** An older Kafka has no share groups, and the user may lack the right to describe one. */
+    private Map<TopicPartition, Long> shareStartsOnKafka(String group) {
+        try {
+            return kafka.shareStarts(group);
+        } catch (ClientException e) {
+            if (e.retriable()) {
+                throw e;
+            }
+            return Map.of();
+        }
     }
 
     Optional<Long> lowestOffset(TopicPartition partition) {
@@ -253,11 +293,13 @@ final class ReturnGroups {
     }
 
     private static String heldBy(TopicPartition partition, List<String> groups) {
-        return "group offsets stop following (%s%s), because %s has records that Kafka lacks, which may be their output; --topics can leave it out"
-                .formatted(
-                        String.join(", ", groups.subList(0, Math.min(MAX_NAMES, groups.size()))),
-                        groups.size() > MAX_NAMES ? " and " + (groups.size() - MAX_NAMES) + " more" : "",
-                        partition);
+        return "group offsets stop following (%s), because %s has records that Kafka lacks, which may be their output; --topics can leave it out"
+                .formatted(some(groups), partition);
+    }
+
+    private static String some(List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())))
+                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
     }
 
     private void attempt(GroupSnapshot group, Runnable work) {
