@@ -59,6 +59,11 @@ final class LogDirsTest {
         return directory.resolve("broker-" + broker).resolve(name);
     }
 
+    /** Both directories are on one disk, so other programs' writes decide which seemed to have more free space. */
+    private String directoryWithMetadata(int broker) {
+        return Files.exists(path(broker, "a").resolve("__cluster_metadata-0")) ? "a" : "b";
+    }
+
     private ReplicaLogDirInfo where(String topic, int partition, int broker) throws Exception {
         TopicPartitionReplica replica = new TopicPartitionReplica(topic, partition, broker);
         try (Admin admin = clients.admin()) {
@@ -197,35 +202,37 @@ final class LogDirsTest {
     @Test
     @Tag("full")
     void aDirectoryThatFailsTakesOnlyItsReplicasWithIt() throws Exception {
+        String withMetadata = directoryWithMetadata(2);
+        String other = withMetadata.equals("a") ? "b" : "a";
         clients.createTopic("spread", PARTITIONS);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             clients.produce(new TopicPartition("spread", partition), Clients.numbered("before", 50));
         }
-        List<Integer> lost = in("spread", 2, "b");
+        List<Integer> lost = in("spread", 2, other);
         assertThat(lost).isNotEmpty();
-        Files.move(path(2, "b"), path(2, "b-away"));
+        Files.move(path(2, other), path(2, "away"));
         Await.until(
                 "the directory is given up",
                 () -> !cluster.logLines(2, "has failed, and its replicas stop").isEmpty());
-        Await.untilAsserted(() -> assertThat(in("spread", 2, "a")).hasSize(PARTITIONS));
-        assertThat(describe(2, "b").error()).isInstanceOf(KafkaStorageException.class);
+        Await.untilAsserted(() -> assertThat(in("spread", 2, withMetadata)).hasSize(PARTITIONS));
+        assertThat(describe(2, other).error()).isInstanceOf(KafkaStorageException.class);
         assertThat(cluster.metric("flotilla_log_directories_failed").get(1)).isEqualTo(1);
-        produceToAllAndAwaitEqualCopies("during", 2, "a", lost);
+        produceToAllAndAwaitEqualCopies("during", 2, withMetadata, lost);
 
         assertThat(cluster.stop(2)).isZero();
-        Files.move(path(2, "b-away"), path(2, "b"));
+        Files.move(path(2, "away"), path(2, other));
         cluster.startBroker(2);
         cluster.awaitReady();
-        assertThat(in("spread", 2, "a")).hasSize(PARTITIONS);
+        assertThat(in("spread", 2, withMetadata)).hasSize(PARTITIONS);
         assertThat(cluster.logLines(2, "is back after this broker ran without it"))
                 .isNotEmpty();
-        try (var names = Files.list(path(2, "b"))) {
+        try (var names = Files.list(path(2, other))) {
             assertThat(names.map(name -> name.getFileName().toString()))
                     .filteredOn(name -> name.startsWith("spread-"))
                     .hasSize(lost.size())
                     .allMatch(name -> name.endsWith("-stray"));
         }
-        produceToAllAndAwaitEqualCopies("after", 2, "a", lost);
+        produceToAllAndAwaitEqualCopies("after", 2, withMetadata, lost);
     }
 
     private void produceToAllAndAwaitEqualCopies(String what, int broker, String name, List<Integer> partitions)
@@ -251,20 +258,22 @@ final class LogDirsTest {
     @Test
     @Tag("full")
     void aBrokerStartsWithoutADirectoryAndStopsWithoutTheMetadata() throws Exception {
+        String withMetadata = directoryWithMetadata(2);
+        String other = withMetadata.equals("a") ? "b" : "a";
         clients.createTopic("spread", PARTITIONS);
         cluster.kill(2);
-        Files.move(path(2, "b"), path(2, "b-away"));
-        Files.writeString(path(2, "b"), "a file where a directory should be");
+        Files.move(path(2, other), path(2, "away"));
+        Files.writeString(path(2, other), "a file where a directory should be");
         cluster.startBroker(2);
         cluster.awaitReady();
         assertThat(cluster.logLines(2, "This broker starts without it")).isNotEmpty();
-        Await.untilAsserted(() -> assertThat(in("spread", 2, "a")).hasSize(PARTITIONS));
+        Await.untilAsserted(() -> assertThat(in("spread", 2, withMetadata)).hasSize(PARTITIONS));
 
         cluster.kill(2);
-        Files.delete(path(2, "b"));
-        Files.move(path(2, "b-away"), path(2, "b"));
-        Files.move(path(2, "a"), path(2, "a-away"));
-        Files.writeString(path(2, "a"), "a file where a directory should be");
+        Files.delete(path(2, other));
+        Files.move(path(2, "away"), path(2, other));
+        Files.move(path(2, withMetadata), path(2, "away"));
+        Files.writeString(path(2, withMetadata), "a file where a directory should be");
         cluster.startBroker(2);
         Await.until(
                 "it says why it does not start", () -> cluster.log(2).contains("the cluster metadata may be there"));

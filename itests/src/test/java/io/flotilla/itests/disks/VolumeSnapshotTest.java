@@ -78,7 +78,7 @@ final class VolumeSnapshotTest {
         Cli cli = new Cli(clients);
         cli.out("cluster config unset log.cleanup.paused");
         Await.untilAsserted(() -> assertThat(cli.out("cluster health"))
-                .contains("Brokers were restored from snapshots", "flotilla group seek"));
+                .contains("Brokers were restored from snapshots", "Restart the clients"));
     }
 
     /** Writes records until a broker has saved its counter four more times. */
