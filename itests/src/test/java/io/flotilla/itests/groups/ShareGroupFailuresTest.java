@@ -90,8 +90,8 @@ final class ShareGroupFailuresTest {
             group.configure(Map.of("errors.deadletterqueue.topic.name", "dlq.open"));
 
             assertThat(clients.consume("dlq.open", 1).get(0).value())
-                    .as("not copied by default")
-                    .isNull();
+                    .as("naming a topic turns copies on")
+                    .isEqualTo("7");
             assertThat(clients.consumeAll("dlq.closed")).isEmpty();
         }
     }
