@@ -106,7 +106,11 @@ abstract class ReturnScenarios {
 
         assertReturned(orders);
         assertReturned(added);
-        assertThat(offsetsOnKafka()).isEqualTo(offsets);
+        assertThat(offsetsOnKafka())
+                .hasSize(3)
+                .containsAllEntriesOf(offsets)
+                .as("the group starts an added partition at its first record, on Kafka too")
+                .containsEntry(new TopicPartition(orders.topic(), 1), new OffsetAndMetadata(0));
         // A dry run has the link read its source.
         cli.out("mirror promote " + link);
         assertThat(cli.out("mirror status " + link))
