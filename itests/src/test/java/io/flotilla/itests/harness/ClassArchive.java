@@ -50,6 +50,8 @@ public final class ClassArchive {
         return written && Files.exists(archive)
                 ? List.of(
                         "-XX:SharedArchiveFile=" + archive,
+                        // The JDK's own archive lacks our native access, and the JVM would say so on standard output.
+                        "-Xlog:cds=off",
                         "-cp",
                         jars + File.pathSeparator + entries(classPath, false))
                 : List.of("-cp", classPath);
