@@ -32,7 +32,10 @@ public final class FrameEncoder {
      */
     static final int SMALL_REQUEST_BYTES = 33 << 10;
 
-    /** Room made at first for what is not records; most messages need less, and lists of thousands of topics grow it. */
+    /**
+     * The first capacity for a message with records, whose size counts bytes that are not copied. Any other message gets its exact
+     * size, because a buffer that grows needs its old and its new memory at once.
+     */
     private static final int INITIAL_BYTES = 16 << 10;
 
     private FrameEncoder() {}
@@ -75,7 +78,7 @@ public final class FrameEncoder {
     private static ByteBuf encode(
             ByteBufAllocator allocator, Message header, short headerVersion, Message body, short version) {
         int size = (header == null ? 0 : Frames.LENGTH_BYTES + header.size(headerVersion)) + body.size(version);
-        boolean whole = header instanceof RequestHeader && size <= SMALL_REQUEST_BYTES;
+        boolean whole = !body.hasRecordsField() || (header instanceof RequestHeader && size <= SMALL_REQUEST_BYTES);
         Parts parts = new Parts(whole ? size : COPIED_BYTES);
         ByteBuf out = null;
         try {

@@ -35,6 +35,11 @@ public interface Message {
      */
     void write(ByteBuf out, short version);
 
+    /** Whether this type has a {@code records} field, at any depth. */
+    default boolean hasRecordsField() {
+        return false;
+    }
+
     /** Like {@link #write(ByteBuf, short)}, but hands the bytes of {@code records} fields to {@code sink}. */
     default void write(ByteBuf out, short version, RecordsSink sink) {
         if (!sink.discardsOutput()) {

@@ -131,6 +131,8 @@ final class CodecGenerator {
         String visibility = top ? "public " : "";
         if (sink) {
             if (top) {
+                java.line("@Override").line("public boolean hasRecordsField() {");
+                java.line("return true;").line("}").line("");
                 java.line("@Override").line("public void write(ByteBuf out, short version) {");
                 java.line("write(out, version, RecordsSink.COPY);").line("}").line("");
                 java.line("@Override");

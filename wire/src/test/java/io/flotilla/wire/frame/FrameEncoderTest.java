@@ -11,6 +11,7 @@ import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.PeerFrameRequest;
 import io.flotilla.wire.message.ResponseHeader;
 import io.flotilla.wire.message.UnwritableMessageException;
+import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
@@ -79,6 +80,51 @@ class FrameEncoderTest {
         assertThat(PeerFrameRequest.read(frame, (short) 0).payload()).isEqualTo(records(bytes));
         frame.release();
         assertThat(records.refCnt()).isZero();
+    }
+
+    @Test
+    void aResponseWithoutRecordsIsAllocatedOnce() {
+        var group =
+                ListGroupsResponse.Group.builder().groupId("g".repeat(30_000)).build();
+        var listing = ListGroupsResponse.builder()
+                .groups(Collections.nCopies(100, group))
+                .build();
+        FirstCapacity allocator = new FirstCapacity();
+
+        ByteBuf frame = FrameEncoder.response(allocator, listing, (short) 0, 1);
+
+        assertThat(allocator.bytes).isEqualTo(frame.writerIndex());
+    }
+
+    @Test
+    void noMemoryIsAllocatedForRecordsThatAreNotCopied() {
+        FirstCapacity allocator = new FirstCapacity();
+
+        FrameEncoder.response(allocator, fetch(records(1 << 20)), FETCH_VERSION, 1)
+                .release();
+
+        assertThat(allocator.bytes).isLessThan(64 << 10);
+    }
+
+    /** Adds up the capacities with which buffers start. */
+    private static final class FirstCapacity extends AbstractByteBufAllocator {
+        int bytes;
+
+        @Override
+        protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+            bytes += initialCapacity;
+            return Unpooled.buffer(initialCapacity, maxCapacity);
+        }
+
+        @Override
+        protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+            return newHeapBuffer(initialCapacity, maxCapacity);
+        }
+
+        @Override
+        public boolean isDirectBufferPooled() {
+            return false;
+        }
     }
 
     @Test
