@@ -54,7 +54,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <!-- The newest Jackson 2. Avro, Iceberg and Azure's client need it, and Jackson 3 would be a second copy beside it. -->
     <jackson.version>2.23.1</jackson.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

@@ -40,7 +40,7 @@
       <id>iceberg-sink</id>
       <properties>
         <iceberg.version>1.12.0</iceberg.version>
-        <aws.version>2.59.7</aws.version>
+        <aws.version>2.61.10</aws.version>
       </properties>
       <dependencies>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version></dependency>
