@@ -137,6 +137,7 @@ final class Deployment {
             startBroker(id, release);
         }
         Map<String, String> properties = secured(standbySite, standbyAdmin);
+        properties.put("metrics.token", BrokerProcess.METRICS_TOKEN);
         mirror.settings()
                 .forEach((name, value) -> properties.put("mirror.link." + MirrorLoad.LINK + "." + name, value));
         standby.startBroker(1, Release.PRESENT, properties);
