@@ -156,6 +156,7 @@ final class MirrorSimulation {
         writers.forEach(Workload::conclude);
         tiers.forEach(Workload::conclude);
         await(primary.cluster()::ailing);
+        owner.keepOpenWhile(() -> writers.stream().anyMatch(writer -> writer.unfinished() != null));
         // The writer comes first, because one of the transactional producers copies what it writes.
         await(sourceWriter::unfinished);
         await(transactions::unfinished);

@@ -173,16 +173,20 @@ public final class LinkOperator {
         }
         for (MirrorTopic mirror : ending == null ? List.<MirrorTopic>of() : copying) {
             if (ending == MirrorAction.FAILOVER) {
-                return alter(MirrorAction.FAILOVER, null);
+                return failOver(null);
             } else if (stopped.stream().anyMatch(id -> id.topicId().equals(mirror.topicId()))) {
                 failedOver.add(mirror.topicId());
-                return alter(
-                        MirrorAction.FAILOVER, image.topic(mirror.topicId()).name());
+                return failOver(image.topic(mirror.topicId()).name());
             } else if (mirror.stage() == MirrorStage.MIRRORING || (sawSplitGroup && !mirror.allowsSplitGroups())) {
                 return alter(MirrorAction.PROMOTE, null);
             }
         }
         return null;
+    }
+
+    private AlterMirrorRequest failOver(@Nullable String topics) {
+        from.oracle().allowClosing();
+        return alter(MirrorAction.FAILOVER, topics);
     }
 
     private AlterMirrorRequest alter(MirrorAction action, @Nullable String topics) {

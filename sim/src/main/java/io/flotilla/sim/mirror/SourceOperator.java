@@ -1,8 +1,11 @@
 package io.flotilla.sim.mirror;
 
+import io.flotilla.broker.config.ClosedTopic;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RecoveryTerms;
+import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimNetwork;
@@ -11,14 +14,17 @@ import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the source's topics, one of them late, and inflicts the plan's mishap. */
+/** Creates the source's topics, one of them late, inflicts the plan's mishap, and reopens what a failover closes. */
 public final class SourceOperator {
     private static final int TIMEOUT_MS = 4_000;
     private static final int RETRY_MS = 200;
@@ -140,6 +146,24 @@ public final class SourceOperator {
                 client.after(RETRY_MS, () -> force(id, survivor, then));
             }
         });
+    }
+
+    /** Reopens each topic that a failover closes, for as long as a client still has to write to it. */
+    public void keepOpenWhile(BooleanSupplier needed) {
+        if (!needed.getAsBoolean()) {
+            return;
+        }
+        for (TopicInfo topic : site.image().topics()) {
+            if (ClosedTopic.isClosed(topic.configs())) {
+                client.call(
+                        1 + random.nextInt(plan.sourceBrokers()),
+                        ConfigRequests.topic(topic.name(), Map.of(ClosedTopic.NAME, "false")),
+                        IncrementalAlterConfigsResponse.class,
+                        TIMEOUT_MS,
+                        response -> {});
+            }
+        }
+        client.after(RETRY_MS, () -> keepOpenWhile(needed));
     }
 
     public @Nullable String unfinished() {

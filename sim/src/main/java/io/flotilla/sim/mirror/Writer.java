@@ -6,6 +6,7 @@ import io.flotilla.check.Event;
 import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.Workload;
+import io.flotilla.sim.world.Excuse;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
@@ -140,9 +141,14 @@ public final class Writer implements Workload {
             lane.epoch++;
             lane.sequence = 0;
             lane.unacknowledged.clear();
-        } else if (!error.isRetriable() && !(toMirrors && error == ErrorCode.POLICY_VIOLATION)) {
+        } else if (!error.isRetriable() && !(error == ErrorCode.POLICY_VIOLATION && mayRefuseWrites())) {
             oracle.fail(track, "refuses sequence " + lane.sequence + " of " + client.name() + " with " + lane.trouble);
         }
+    }
+
+    private boolean mayRefuseWrites() {
+        return toMirrors
+                || client.world().excuse(Excuse.CLOSED_PRIMARY, site.oracle().mayBeClosed());
     }
 
     private void checkAcknowledged(Track track, Lane lane, long baseOffset) {

@@ -27,4 +27,9 @@ public interface ClientOracle {
     default boolean hasOutlivedItsState(SimClient client) {
         return false;
     }
+
+    /** Whether an operator has asked a standby of this cluster to fail over. The standby may then close this cluster's topics. */
+    default boolean mayBeClosed() {
+        return false;
+    }
 }

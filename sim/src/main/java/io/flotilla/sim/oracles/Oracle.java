@@ -50,6 +50,7 @@ public final class Oracle implements ClientOracle {
     private final Set<Long> producerIds = new HashSet<>();
     private final ImageCheck images;
     private final PromiseOracle promises;
+    private boolean mayBeClosed;
 
     public Oracle(SimWorld world) {
         this.world = world;
@@ -499,6 +500,16 @@ public final class Oracle implements ClientOracle {
     /** Stops checking a partition that is about to give up committed entries on purpose. */
     public void exempt(PartitionId partition) {
         truths.computeIfAbsent(partition, id -> new Truth()).exempt = world.excuse(Excuse.RECOVERY_LOSS, true);
+    }
+
+    /** Call it before a standby of this cluster fails over. */
+    public void allowClosing() {
+        mayBeClosed = true;
+    }
+
+    @Override
+    public boolean mayBeClosed() {
+        return mayBeClosed;
     }
 
     boolean isExempt(PartitionId partition) {

@@ -24,6 +24,7 @@ public enum Excuse {
     LOST_OUTPUT(5, "A forced recovery, or copies of different moments, lose results whose input's offset survives."),
     CLOSE_SNAPSHOTS(3, "After snapshots too close to tell apart, a record that only one of them has is lost."),
     OUTLIVED_PRODUCER(1, "Brokers refuse a producer that kept running through a restore or a failover."),
+    CLOSED_PRIMARY(7, "An old primary refuses producers, because its standby has failed over and closed it."),
     FORGOTTEN_BATCH(1, "A late retry is out of order, because compaction or a snapshot removed its batch."),
     LOST_OBJECT(1, "A manifest names an object that the store has lost."),
     MERGE_SOURCE(50, "A merge replaced an object, which needs no undo list and may await its sweep."),
