@@ -119,7 +119,11 @@ final class Comparison {
             differences.add(
                     new Difference(exchange, path + "lastOffset", String.valueOf(theirs), String.valueOf(ours), error));
         }
-        compareObjects(path, FetchedRange.upTo(kafka, both), FetchedRange.upTo(flotilla, both), error);
+        compareObjects(
+                path,
+                FetchedRange.upTo(FetchedRange.withoutDeleted(kafka), both),
+                FetchedRange.upTo(flotilla, both),
+                error);
     }
 
     private void compareObjects(String path, JsonNode kafka, JsonNode flotilla, String outerError) {

@@ -3,6 +3,7 @@ package io.flotilla.itests.differential;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Comparator;
 
 /** A fetch may end after any batch, so two answers for a partition are compared as far as both reach. */
 final class FetchedRange {
@@ -19,6 +20,21 @@ final class FetchedRange {
         ObjectNode copy = partition.deepCopy();
         removeAfter(copy.path("records"), "baseOffset", lastOffset);
         removeAfter(copy.path("abortedTransactions"), "firstOffset", lastOffset);
+        return copy;
+    }
+
+    /** Returns a copy without the records before the log's start. Only Kafka sends those that share a batch with later ones. */
+    static JsonNode withoutDeleted(JsonNode partition) {
+        long start = partition.path("logStartOffset").asLong(-1);
+        JsonNode copy = partition.deepCopy();
+        if (copy.path("records").path(0) instanceof ObjectNode batch
+                && batch.path("baseOffset").asLong() < start
+                && batch.path("entries") instanceof ArrayNode entries) {
+            entries.removeIf(entry -> entry.path("offset").asLong() < start);
+            entries.findValues("timestamp").stream()
+                    .max(Comparator.comparingLong(JsonNode::asLong))
+                    .ifPresent(newest -> batch.set("maxTimestamp", newest));
+        }
         return copy;
     }
 
