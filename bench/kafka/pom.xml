@@ -39,6 +39,8 @@
     <profile>
       <id>iceberg-sink</id>
       <properties>
+        <!-- The sink calls AppInfoParser, which Kafka 4.4 has moved to another package. -->
+        <kafka.version>4.3.1</kafka.version>
         <iceberg.version>1.12.0</iceberg.version>
         <aws.version>2.61.10</aws.version>
       </properties>

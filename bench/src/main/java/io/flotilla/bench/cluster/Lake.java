@@ -116,10 +116,19 @@ public final class Lake {
         send(connector(table + "/config"), "PUT", sink);
     }
 
-    /** Whether the worker runs a task of the sink for this table. */
+    /**
+     * Whether the worker runs a task of the sink for this table.
+     *
+     * @throws CommandException if a task has failed
+     */
     public boolean sinkRuns(String table) {
         try (InputStream in = connector(table + "/status").getInputStream()) {
-            return JSON.readTree(in).path("tasks").findValuesAsText("state").contains("RUNNING");
+            JsonNode tasks = JSON.readTree(in).path("tasks");
+            if (tasks.findValue("trace") != null) {
+                throw new CommandException(
+                        "the Connect sink failed: " + tasks.findValue("trace").asText());
+            }
+            return tasks.findValuesAsText("state").contains("RUNNING");
         } catch (IOException e) {
             return false;
         }
