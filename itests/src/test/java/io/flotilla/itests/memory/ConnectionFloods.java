@@ -40,6 +40,7 @@ final class ConnectionFloods {
     static void largeProduces(FloodedCluster cluster) {
         ByteBuf batch = RecordFloods.build(
                 Compression.NONE, builder -> builder.append(System.currentTimeMillis(), null, new byte[BATCH_BYTES]));
+        cluster.awaitPartitionsLedBy(BROKER, BULK);
         ProduceRequest request = RecordFloods.request(cluster, BROKER, BULK, partition -> batch);
         int clients = cluster.count(
                 2, BATCH_BYTES * request.topicData().get(0).partitionData().size());
@@ -76,7 +77,7 @@ final class ConnectionFloods {
     }
 
     static void waitingFetches(FloodedCluster cluster) {
-        List<Integer> partitions = cluster.partitionsLedBy(BROKER, WIDE);
+        List<Integer> partitions = cluster.awaitPartitionsLedBy(BROKER, WIDE);
         long limit = cluster.pools(BROKER).get(Pool.FETCHES).limitBytes();
         FetchRequest request = fetch(cluster, WIDE, partitions)
                 .minBytes(Integer.MAX_VALUE)
@@ -86,7 +87,7 @@ final class ConnectionFloods {
     }
 
     static void tieredReads(FloodedCluster cluster) {
-        List<Integer> partitions = cluster.partitionsLedBy(BROKER, BULK);
+        List<Integer> partitions = cluster.awaitPartitionsLedBy(BROKER, BULK);
         cluster.sendUnread(
                 BROKER, 100, n -> fetch(cluster, BULK, partitions, n % 8).build());
     }

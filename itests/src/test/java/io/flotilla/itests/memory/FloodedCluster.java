@@ -152,6 +152,15 @@ final class FloodedCluster implements AutoCloseable {
                 .toList();
     }
 
+    /** Waits until there is one. A flood can delay a broker's heartbeats, and it then leads nothing for a while. */
+    List<Integer> awaitPartitionsLedBy(int broker, String topic) {
+        Await.until(FLOOD_LIMIT, () -> "broker " + broker + " leads a partition of " + topic, () -> {
+            topics.remove(topic);
+            return !partitionsLedBy(broker, topic).isEmpty();
+        });
+        return partitionsLedBy(broker, topic);
+    }
+
     boolean hasEvenLeaders(String topic) {
         topics.remove(topic);
         int share = topic(topic).partitions().size() / BROKERS.size();
