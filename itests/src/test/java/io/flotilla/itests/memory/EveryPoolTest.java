@@ -42,6 +42,8 @@ class EveryPoolTest {
             Pool.SHARE_SESSIONS,
             Pool.PARTIAL_REQUESTS);
 
+    private static final Duration SETTLED = Duration.ofMinutes(4);
+
     private FloodedCluster cluster;
 
     /** What the coordinators held once they were full. */
@@ -84,8 +86,13 @@ class EveryPoolTest {
             client.retrying(() -> client.coordinator("any"));
             client.retrying(() -> client.transactionCoordinator("any"));
         }
+        awaitEvenCoordinators();
+    }
+
+    private void awaitEvenCoordinators() {
         Await.until(
-                "the coordinators have even leaders",
+                SETTLED,
+                () -> "the coordinators have even leaders",
                 () -> Stream.of(TopicNames.CONSUMER_OFFSETS, TopicNames.TRANSACTION_STATE)
                         .allMatch(cluster::hasEvenLeaders));
     }
@@ -136,7 +143,10 @@ class EveryPoolTest {
             cluster.processes.startBroker(broker);
         }
         cluster.processes.awaitReady();
-        Await.untilAsserted(Duration.ofMinutes(4), this::assertAllLoaded);
+        // The state fits only if it is spread evenly. Listing it before then delays heartbeats, and coordinators move
+        // again.
+        awaitEvenCoordinators();
+        Await.untilAsserted(SETTLED, this::assertAllLoaded);
         readEverything();
     }
 
