@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** A build of Flotilla that a broker process can run. */
 public record Release(String classPath) {
     /** Release 0.8.0, the only one that tests build. Earlier ones have left fixtures. */
-    private static final String LAST_COMMIT = "3f1fd77b";
+    public static final String LAST_COMMIT = "3f1fd77b";
 
     /** The format version of the last release. */
     public static final int LAST_FORMAT = 8;

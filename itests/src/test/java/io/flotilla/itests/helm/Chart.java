@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ record Chart(Path directory, String kubernetesVersion) {
 
     /** The chart of the previous release, out of the repository's history. */
     static Path previous() {
-        return at("5d4df9e1");
+        return at(Release.LAST_COMMIT);
     }
 
     /** Returns a copy of the chart as it was at a commit. */
