@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 /** What Kubernetes' own API server, scheduler and controllers do with the chart. */
 @Tag("full")
 class ControlPlaneTest {
+    /** This chart could put brokers 0 to 2 into one zone. */
+    private static final String FIRST_CHART = "5d4df9e1";
+
     @AutoClose
     private static Kubernetes cluster;
 
@@ -155,10 +158,8 @@ class ControlPlaneTest {
 
     @Test
     void aReleaseOfThePreviousChartUpgrades() throws IOException {
-        // One zone at first, so that the first three pods share it.
-        Installation release = onNodes("previous", "a1", "a2", "a3", "a4");
+        Installation release = onNodes("previous", "a1", "a2", "b1", "c1");
         release.install(Chart.previous(), 4);
-        release.addNodes("b1");
         String before = release.properties(0);
 
         release.helm("upgrade --reuse-values", Chart.SOURCE, "properties.first=1")
@@ -172,5 +173,18 @@ class ControlPlaneTest {
             assertThat(release.properties(id)).contains("second=1");
             release.setReady(id, true);
         }
+    }
+
+    @Test
+    void podsOfTheFirstChartReturnToTheirVolumesInOneZone() throws IOException {
+        Installation release = onNodes("first", "a1", "a2", "a3", "a4");
+        release.install(Chart.at(FIRST_CHART), 4);
+        release.addNodes("b1");
+
+        release.upgrade("replicas=4,updateStrategy.type=OnDelete").orFail();
+        for (int id = 0; id < 4; id++) {
+            release.restart(id);
+        }
+        assertThat(release.zones()).containsExactly("a", "a", "a", "a");
     }
 }
