@@ -35,10 +35,10 @@ jobs:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    # .ci/arm-java needs Debian's package sources.
-    container: ${{ matrix.part == 'platforms' && 'debian:12' || '' }}
+    # .ci/arm-java needs Debian's package sources, and the Windows test its Wine.
+    container: ${{ (matrix.part == 'platforms' || matrix.part == 'windows') && 'debian:12' || '' }}
     steps:
-      - if: matrix.part == 'platforms'
+      - if: matrix.part == 'platforms' || matrix.part == 'windows'
         run: apt-get update -qq && apt-get install -qq -y git maven procps sudo
       - uses: actions/checkout@v5
         with:

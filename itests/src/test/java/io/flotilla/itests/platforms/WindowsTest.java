@@ -33,7 +33,7 @@ final class WindowsTest {
 
     @BeforeAll
     static void install() throws IOException {
-        assumeTrue(Files.exists(JAVA_HOME), JAVA_HOME + " is missing; .ci/run --part platforms installs it");
+        assumeTrue(Files.exists(JAVA_HOME), JAVA_HOME + " is missing; .ci/run --part windows installs it");
         Command.of("cp", "-R", "bin", "lib", HOME.toString())
                 .in(Distribution.directory())
                 .run()
