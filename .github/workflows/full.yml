@@ -36,7 +36,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/arm-java needs Debian's package sources, and the Windows test its Wine.
-    container: ${{ (matrix.part == 'platforms' || matrix.part == 'windows') && 'debian:12' || '' }}
+    container: ${{ (matrix.part == 'platforms' || matrix.part == 'windows') && 'debian:13' || '' }}
     steps:
       - if: matrix.part == 'platforms' || matrix.part == 'windows'
         run: apt-get update -qq && apt-get install -qq -y git maven procps sudo
