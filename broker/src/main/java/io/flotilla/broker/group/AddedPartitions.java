@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class AddedPartitions {
+    /** By default, clients find a new partition within ten minutes. */
+    private static final long UNUSED_START_MS = 3_600_000;
+
     private final GroupContext context;
     private final PendingOffsets pending;
     private final Recoveries recoveries;
@@ -89,6 +92,16 @@ final class AddedPartitions {
         List<MachineRecord> records = new ArrayList<>();
         topics.forEach(name -> addStarts(group, name, assigned.getOrDefault(name, 0), records));
         return records;
+    }
+
+    /**
+     * Returns whether a group's offsets in a topic are only starts, all an hour old. Such consumers never commit, so they would reread the
+     * added partitions at every restart.
+     */
+    boolean areUnusedStarts(Map<Integer, CommittedOffset> offsets) {
+        long oldMs = context.clock().millis() - UNUSED_START_MS;
+        return offsets.entrySet().stream()
+                .allMatch(each -> isStart(each) && each.getValue().commitTimestamp() <= oldMs);
     }
 
     /** @param seen how many partitions the group knew, for a topic in which no offset says so; 0 if unknown */
@@ -163,10 +176,17 @@ final class AddedPartitions {
 
     private static @Nullable CommittedOffset newestCommit(Group group, TopicInfo topic) {
         SortedMap<Integer, CommittedOffset> offsets = group.offsets.partitions(topic.name());
-        return offsets.values().stream()
+        return offsets.entrySet().stream()
+                .filter(each -> !isStart(each))
+                .map(Map.Entry::getValue)
                 .filter(offset -> offset.isFor(topic.id()))
                 .max(Comparator.comparingLong(CommittedOffset::commitTimestamp))
                 .orElse(null);
+    }
+
+    private static boolean isStart(Map.Entry<Integer, CommittedOffset> stored) {
+        int known = stored.getValue().topicPartitions();
+        return stored.getValue().offset() == 0 && known > 0 && known <= stored.getKey();
     }
 
     private static boolean hasOffsets(OffsetTable table, TopicInfo topic, int from, int until) {

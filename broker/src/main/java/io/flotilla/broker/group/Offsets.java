@@ -413,9 +413,10 @@ final class Offsets {
     private List<MachineRecord> forgetExpired(Group group, Set<String> subscribed, long emptySince) {
         List<MachineRecord> records = new ArrayList<>();
         group.offsets.topics().forEach((topic, partitions) -> {
-            if (!subscribed.contains(topic) && !holdsRetention(group, topic)) {
+            boolean unused = added.areUnusedStarts(partitions);
+            if ((unused || !subscribed.contains(topic)) && !holdsRetention(group, topic)) {
                 partitions.forEach((partition, offset) -> {
-                    if (isExpired(offset, emptySince)
+                    if ((unused || isExpired(offset, emptySince))
                             && !copied.isKept(offset)
                             && !pending.contains(group.id, topic, partition)) {
                         records.add(GroupRecords.offsetTombstone(group.id, topic, partition));

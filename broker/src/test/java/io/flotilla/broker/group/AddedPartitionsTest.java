@@ -16,6 +16,7 @@ import io.flotilla.wire.message.ConsumerProtocolAssignment;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,6 +49,36 @@ class AddedPartitionsTest {
         bed.stabilize(member);
         grow();
         assertThat(stored()).isEqualTo(Map.of(2, 0L, 3, 0L));
+    }
+
+    @Test
+    void aGroupThatNeverCommitsLosesItsStartsAfterAnHour() {
+        bed.stabilize(member);
+        grow();
+        runFor(Duration.ofMinutes(59));
+        assertThat(stored()).containsOnlyKeys(2, 3);
+        runFor(Duration.ofMinutes(3));
+        assertThat(fetch(2)).isNull();
+        assertThat(stored()).isEmpty();
+    }
+
+    @Test
+    void oneCommitInTheTopicKeepsTheStarts() {
+        bed.stabilize(member);
+        grow();
+        commitAs(member, 3, 5);
+        runFor(Duration.ofMinutes(62));
+        assertThat(stored()).isEqualTo(Map.of(2, 0L, 3, 5L));
+    }
+
+    @Test
+    void aSecondGrowthGetsItsOwnHour() {
+        bed.stabilize(member);
+        grow();
+        runFor(Duration.ofMinutes(59));
+        grow();
+        runFor(Duration.ofMinutes(59));
+        assertThat(stored()).containsKeys(4, 5);
     }
 
     @Test
@@ -128,10 +159,19 @@ class AddedPartitionsTest {
         assertThat(fetch(2)).isNull();
     }
 
+    private void runFor(Duration time) {
+        long stepMs = GroupBed.SESSION_MS / 2;
+        for (long passedMs = 0; passedMs < time.toMillis(); passedMs += stepMs) {
+            bed.loop.advance(stepMs);
+            assertThat(member.heartbeat()).isEqualTo(ErrorCode.NONE);
+        }
+    }
+
     private void grow() {
+        int before = bed.image.topic("t").partitions();
         metadata.addPartitions("t", 2);
         bed.ask(machine -> {
-            machine.topicsGrew(Map.of("t", 2));
+            machine.topicsGrew(Map.of("t", before));
             return Outcome.read(true);
         });
         bed.loop.advance(1);
