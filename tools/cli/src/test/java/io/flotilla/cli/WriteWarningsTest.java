@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code produce} and the commands for ACLs say when a write would not do what its author means. */
 @Tag("ci")
@@ -60,8 +63,11 @@ class WriteWarningsTest {
     }
 
     private static Run run(String input, String line) {
+        return run(input, line, new ByteArrayOutputStream());
+    }
+
+    private static Run run(String input, String line, ByteArrayOutputStream err) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = Flotilla.run(
                 new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, (line + " -b " + bootstrap).split(" "));
         return new Run(code, out.toString(UTF_8), err.toString(UTF_8));
@@ -107,12 +113,13 @@ class WriteWarningsTest {
             quick.abortTransaction();
             begin(quick, "last");
 
-            Run stable = ok("", "consume payments --from-beginning --until-end");
-            assertThat(stable.out()).isEqualTo("plain\npaid\n");
-            assertThat(stable.err()).contains("payments-0", "an open transaction holds back");
-            assertThat(ok("", "consume payments --last 1 --timeout-ms 1000 -n 1")
-                            .err())
-                    .contains("an open transaction holds back");
+            Run newest = ok("", "consume payments --last 2 --until-end");
+            assertThat(newest.out()).isEqualTo("plain\npaid\n");
+            assertThat(newest.err()).contains("an open transaction holds back the records of payments-0");
+            Run cut = run("", "consume payments --from-beginning --until-end --timeout-ms 2000");
+            assertThat(cut.code()).isOne();
+            assertThat(cut.out()).isEqualTo("plain\npaid\n");
+            assertThat(cut.err()).contains("the output is incomplete");
             String all = " --isolation read_uncommitted";
             assertThat(read("payments", all)).isEqualTo("plain\naborted\npaid\nlate\nopen\nlast\n");
             String dump = read("payments", " --json" + all);
@@ -129,6 +136,31 @@ class WriteWarningsTest {
             String ended = dump.lines().limit(4).collect(Collectors.joining("\n"));
             assertThat(ok(ended, "produce copy --json").err()).contains("skipped 2 records of aborted");
             assertThat(read("copy", "")).isEqualTo("plain\npaid\n");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anExportWaitsForTheRecordsBehindAnOpenTransaction(boolean commits) throws Exception {
+        String topic = "export-" + commits;
+        ok("before\n", "produce " + topic);
+        try (KafkaProducer<String, String> producer = transactional(topic)) {
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(topic, "open")).get();
+            ok("behind\n", "produce " + topic);
+            producer.send(new ProducerRecord<>(topic, "last")).get();
+            ByteArrayOutputStream err = new ByteArrayOutputStream();
+            var export = CompletableFuture.supplyAsync(() -> run("", "consume " + topic + " --from-beginning -e", err));
+            Await.until("the export waits", () -> err.toString(UTF_8).contains("an open transaction holds back"));
+            ok("later\n", "produce " + topic);
+            if (commits) {
+                producer.commitTransaction();
+            } else {
+                producer.abortTransaction();
+            }
+
+            assertThat(export.get(1, TimeUnit.MINUTES).out())
+                    .isEqualTo(commits ? "before\nopen\nbehind\nlast\n" : "before\nbehind\n");
         }
     }
 

@@ -137,7 +137,8 @@ public final class ConsumeCommand implements Runnable {
 
     @Option(
             names = {"-e", "--until-end"},
-            description = "End after the records that exist now.")
+            description =
+                    "End after the records that exist now. Without --last, wait 75 s or --timeout-ms for open transactions among them, and then fail.")
     private boolean untilEnd;
 
     @Mixin
@@ -398,14 +399,18 @@ public final class ConsumeCommand implements Runnable {
                 .toList();
         boolean needsEnds = untilEnd || last != null || scan != null;
         // Before the stable ends, so that records which arrive in between do not look held back.
-        Map<TopicPartition, Long> written =
-                needsEnds && isolation == Isolation.READ_COMMITTED ? writtenEnds(client, partitions) : Map.of();
-        Map<TopicPartition, Long> ends = needsEnds ? ends(client, partitions) : Map.of();
+        Map<TopicPartition, Long> written = needsEnds ? writtenEnds(client, partitions) : Map.of();
+        Map<TopicPartition, Long> stable =
+                needsEnds && isolation == Isolation.READ_COMMITTED ? ends(client, partitions) : written;
+        // An export waits for open transactions, or it would lack the acknowledged records behind them.
+        Map<TopicPartition, Long> ends = last == null ? written : stable;
         fetcher.assign(last == null ? starts(client, partitions) : lastBefore(client, ends));
         if (untilEnd) {
             fetcher.stopAt(ends);
         }
-        warnOfOpenTransactions(ends, written);
+        HeldRecords held = new HeldRecords(stable, written);
+        held.announce(this::warn);
+        boolean awaitsHeld = untilEnd && last == null;
         if (scan != null) {
             progress =
                     new ScanProgress(showsProgress() ? spec.commandLine().getErr() : null, fetcher.positions(), ends);
@@ -417,7 +422,8 @@ public final class ConsumeCommand implements Runnable {
                     // Records behind an open transaction may be older than --until-time, so it waits for them.
                     running.limit(fetcher, () -> writtenEnds(client, partitions));
                 }
-                if (fetcher.isDone()) {
+                if (fetcher.isDone()
+                        || (awaitsHeld && timeoutMs == null && held.isStuck(fetcher.positions(), System.nanoTime()))) {
                     break;
                 }
                 poll(fetcher, first && offset != null);
@@ -426,18 +432,13 @@ public final class ConsumeCommand implements Runnable {
             hideProgress();
         }
         reachedEnd = fetcher.isDone();
+        if (awaitsHeld && !stopping && wanted() > 0) {
+            held.requireRead(fetcher.positions());
+        }
     }
 
     private static Map<TopicPartition, Long> writtenEnds(KafkaClient client, List<TopicPartition> partitions) {
         return new Offsets(client).at(partitions, new Position.End(), Isolation.READ_UNCOMMITTED);
-    }
-
-    private void warnOfOpenTransactions(Map<TopicPartition, Long> stable, Map<TopicPartition, Long> written) {
-        stable.forEach((held, end) -> {
-            if (end < written.getOrDefault(held, end)) {
-                warn(held + " ends at offset " + end + " for now, where an open transaction holds back later records");
-            }
-        });
     }
 
     /** @param exact whether a missing offset is a failure, as the user's own is */
