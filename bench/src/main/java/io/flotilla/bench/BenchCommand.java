@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory. One system runs at a time, and is warmed up until its figure stops improving."
                     + " Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes 90 to 120 minutes on two cores. It needs a source checkout, kcat and gcc."
+                    + " takes about two hours on two cores. It needs a source checkout, kcat and gcc."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
