@@ -87,7 +87,7 @@ final class ReassignmentTest {
 
                 Map<TopicPartition, List<Integer>> back = targets("moved", List.of(1, 4, 2));
                 alter(admin, back);
-                cancel(admin, back.keySet());
+                assertThat(cancelUnfinished(admin, back.keySet())).isPositive();
                 awaitNoReassignments(admin);
                 System.out.printf(
                         "cancelled, longest gap %d ms%n", load.longestGap().toMillis());
@@ -218,13 +218,24 @@ final class ReassignmentTest {
 
     private static void cancel(Admin admin, Iterable<TopicPartition> partitions) throws Exception {
         Map<TopicPartition, Optional<NewPartitionReassignment>> asked = new HashMap<>();
-        var underWay = admin.listPartitionReassignments().reassignments().get().keySet();
-        for (TopicPartition partition : partitions) {
-            if (underWay.isEmpty() || underWay.contains(partition)) {
-                asked.put(partition, Optional.empty());
+        partitions.forEach(partition -> asked.put(partition, Optional.empty()));
+        admin.alterPartitionReassignments(asked).all().get();
+    }
+
+    /** Returns how many moves it cancelled. Any move may finish just before the request arrives. */
+    private static int cancelUnfinished(Admin admin, Set<TopicPartition> partitions) throws InterruptedException {
+        Map<TopicPartition, Optional<NewPartitionReassignment>> asked = new HashMap<>();
+        partitions.forEach(partition -> asked.put(partition, Optional.empty()));
+        int cancelled = 0;
+        for (var result : admin.alterPartitionReassignments(asked).values().values()) {
+            try {
+                result.get();
+                cancelled++;
+            } catch (ExecutionException e) {
+                assertThat(e).hasCauseInstanceOf(NoReassignmentInProgressException.class);
             }
         }
-        admin.alterPartitionReassignments(asked).all().get();
+        return cancelled;
     }
 
     private static void awaitNoReassignments(Admin admin) {
