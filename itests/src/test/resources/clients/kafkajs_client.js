@@ -7,6 +7,22 @@
 //   kafkajs_client.js BOOTSTRAP transactions TOPIC                 commits and aborts, with offsets of the group TOPIC
 const { Kafka, CompressionTypes, logLevel } = require('kafkajs')
 
+// kafkajs 2.2.4 means to retry TxnOffsetCommit while a coordinator starts, but looks for these errors under the wrong names.
+const COORDINATOR_ERRORS = ['GROUP_LOAD_IN_PROGRESS', 'GROUP_COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR_FOR_GROUP']
+
+async function sendOffsets(transaction, offsets) {
+  for (let attemptsLeft = 300; ; attemptsLeft--) {
+    try {
+      return await transaction.sendOffsets(offsets)
+    } catch (error) {
+      if (attemptsLeft === 0 || !COORDINATOR_ERRORS.includes(error.type) || !error.stack.includes('txnOffsetCommit')) {
+        throw error
+      }
+      await new Promise(resolve => setTimeout(resolve, 100))
+    }
+  }
+}
+
 const commands = {
   async create(kafka, topic, partitions) {
     const admin = kafka.admin()
@@ -66,7 +82,7 @@ const commands = {
       const transaction = await producer.transaction()
       await transaction.send({ topic, messages: [{ value }] })
       if (offset) {
-        await transaction.sendOffsets({
+        await sendOffsets(transaction, {
           consumerGroupId: topic, topics: [{ topic, partitions: [{ partition: 0, offset }] }],
         })
       }
