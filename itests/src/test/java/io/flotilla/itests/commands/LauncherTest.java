@@ -85,10 +85,12 @@ final class LauncherTest {
         Files.delete(home.resolve("broken"));
         assertThat(failed.exit()).isOne();
         assertThat(failed.errors()).contains("No space left on device", "the training run failed");
-        assertThat(version()).contains("warm-up").doesNotContain("--method-profiles");
+        assertThat(version()).contains("warm-up", "-XX:-AOTRecordTraining").doesNotContain("--method-profiles");
 
         flotilla("linux-gnu", "warm-up").orFail();
-        assertThat(flotilla("linux-gnu", "start").orFail().output()).contains("--method-profiles");
+        assertThat(flotilla("linux-gnu", "start").orFail().output())
+                .contains("--method-profiles")
+                .doesNotContain("-XX:-AOTRecordTraining");
     }
 
     @Test
