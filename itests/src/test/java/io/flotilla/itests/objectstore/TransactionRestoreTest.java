@@ -118,6 +118,8 @@ final class TransactionRestoreTest {
             });
         }
         feed(producer, counter);
+        // Without its cluster, Streams cannot close, and would write to the next broker on this port.
+        counter.close();
         clusters.destroy(lost);
         List.of(producer, slow).forEach(each -> each.close(Duration.ZERO));
     }
