@@ -78,6 +78,7 @@ public final class Simulation {
     private static final int REPLICAS = 3;
     private static final int POISON_EVERY = 97;
     private static final int CACHES_WRITES_ONE_IN = 8;
+    private static final int LATE_STARTS_ONE_IN = 4;
     private static final int UNHEALED_ONE_IN = 4;
     /** Lets the brokers notice an unhealed fault before the clients begin their last work. */
     private static final int DETECTION_SECONDS = 2;
@@ -195,6 +196,8 @@ public final class Simulation {
             return RecoverySimulation.run(options, variant);
         } else if (RebuildSimulation.isPartOf(options)) {
             return RebuildSimulation.run(options, variant, Map.of());
+        } else if (FoundingSimulation.isPartOf(options)) {
+            return FoundingSimulation.run(options, variant);
         } else if (FollowerReadSimulation.isPartOf(options)) {
             return FollowerReadSimulation.run(options, variant);
         }
@@ -227,7 +230,9 @@ public final class Simulation {
         if (mix.slow()) {
             SlowHardware.install(cluster, network);
         }
-        cluster.all().forEach(broker -> world.after(broker.id() * 30 * SimWorld.MILLIS, broker::start));
+        RandomGenerator starts = world.newRandom();
+        int latestStartMs = starts.nextInt(LATE_STARTS_ONE_IN) == 0 ? 5_000 : 100;
+        cluster.all().forEach(broker -> world.after(starts.nextInt(latestStartMs) * SimWorld.MILLIS, broker::start));
         createTopics();
         addWorkloads();
         addOptionalWorkloads();

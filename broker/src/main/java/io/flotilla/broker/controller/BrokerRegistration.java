@@ -44,10 +44,12 @@ final class BrokerRegistration {
     private final BrokerConfig config;
     private final TopicDefaults defaults;
     private final RandomGenerator random;
+    private final String storedFoundingId;
     private final Supplier<List<LogId>> logs;
 
     /**
      * @param config says who votes in the metadata group, as long as nobody has said otherwise
+     * @param storedFoundingId of the broker that this runs on; null if an earlier release created its log
      * @param logs those on the disks of the broker that this runs on
      */
     BrokerRegistration(
@@ -56,12 +58,14 @@ final class BrokerRegistration {
             BrokerConfig config,
             TopicDefaults defaults,
             RandomGenerator random,
+            String storedFoundingId,
             Supplier<List<LogId>> logs) {
         this.state = state;
         this.liveness = liveness;
         this.config = config;
         this.defaults = defaults;
         this.random = random;
+        this.storedFoundingId = storedFoundingId;
         this.logs = logs;
     }
 
@@ -79,9 +83,10 @@ final class BrokerRegistration {
         String foundingId = state.foundingId;
         if (clusterId == null) {
             String given = givenClusterId(request);
-            clusterId = given == null ? Uuids.text(Identifiers.random(random)) : given;
+            String drawn = storedFoundingId == null ? Uuids.text(Identifiers.random(random)) : storedFoundingId;
+            clusterId = given == null ? drawn : given;
             if (given != null && request.clusterId() == null) {
-                foundingId = Uuids.text(Identifiers.random(random));
+                foundingId = drawn;
             }
             records.add(RecordType.encode(new ClusterIdRecord(
                     clusterId,
@@ -134,7 +139,7 @@ final class BrokerRegistration {
                 .toList();
     }
 
-    /** The id that the cluster has, or that data or properties give to a new one; null if it gets a random id. */
+    /** The id that the cluster has, or that data or properties give to a new one; null if it takes its founding id. */
     private String givenClusterId(RegisterBrokerRequest request) {
         return Stream.of(
                         state.clusterId,

@@ -81,6 +81,7 @@ public final class ClusterController implements StateMachine {
     private final List<InternalTopic> internalTopics;
     private final Liveness liveness;
     private final RandomGenerator random;
+    private final String foundingId;
     private final Supplier<List<LogId>> logs;
     private final boolean disksIgnoreCase;
     private final int loops;
@@ -99,6 +100,7 @@ public final class ClusterController implements StateMachine {
      * @param config of the broker this machine lives on: defaults and limits
      * @param liveness which brokers to place replicas on, and whose node id is taken
      * @param random where identifiers come from
+     * @param foundingId the one that this broker has stored, or null
      * @param logs those on this broker's disks, by which metadata begins anew that was lost
      * @param disksIgnoreCase whether this broker's disks ignore case; the controller assumes that the others' are alike
      * @param loops this broker's event loops; the controller assumes that the others have as many
@@ -111,6 +113,7 @@ public final class ClusterController implements StateMachine {
             List<InternalTopic> internalTopics,
             Liveness liveness,
             RandomGenerator random,
+            String foundingId,
             Supplier<List<LogId>> logs,
             boolean disksIgnoreCase,
             int loops,
@@ -125,6 +128,7 @@ public final class ClusterController implements StateMachine {
         this.internalTopics = internalTopics;
         this.liveness = liveness;
         this.random = random;
+        this.foundingId = foundingId;
         this.logs = logs;
         this.disksIgnoreCase = disksIgnoreCase;
         this.loops = loops;
@@ -404,7 +408,7 @@ public final class ClusterController implements StateMachine {
     }
 
     private BrokerRegistration registration() {
-        return new BrokerRegistration(state, liveness, config, defaults(), random, logs);
+        return new BrokerRegistration(state, liveness, config, defaults(), random, foundingId, logs);
     }
 
     private TopicDefaults defaults() {

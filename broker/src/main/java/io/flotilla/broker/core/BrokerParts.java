@@ -78,13 +78,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The core that every {@link Component} builds on: storage, replicas, links to other brokers, and cluster metadata. */
 public final class BrokerParts {
-    private static final Logger LOG = LoggerFactory.getLogger(BrokerParts.class);
-
     /** Largest change of the cluster metadata; users' limits on their records do not apply to it. */
     private static final int METADATA_BATCH_BYTES = 8 << 20;
 
@@ -98,6 +94,7 @@ public final class BrokerParts {
     private final TopicUsage usage;
     private final long incarnation;
     private final LogDirectories directories;
+    private final OwnCluster cluster;
     private final EventLoop loop;
     private final RollbackWatch rollbacks;
     private final DirectoryCounters counters;
@@ -119,8 +116,6 @@ public final class BrokerParts {
     // Set once by install, before anything starts.
     private Component components;
     private HandlerTable handlers;
-
-    private volatile ClusterIdentity cluster;
 
     /** @throws IOException when a log directory cannot be used; the message says which and why */
     public static BrokerParts open(BrokerConfig config, Environment machine, Metrics metrics, Rules rules)
@@ -188,7 +183,7 @@ public final class BrokerParts {
         metrics.memory.follow(environment.memory());
         this.quotas = new Quotas(quotaWindows(config), environment.clock(), metrics);
         this.directories = directories;
-        this.cluster = new ClusterIdentity(directories.clusterId(), directories.foundingId());
+        this.cluster = new OwnCluster(directories, environment.scheduler().blocking());
         this.incarnation = environment.random().newGenerator().nextLong();
         int nodeId = config.nodeId();
         this.counters = new DirectoryCounters(
@@ -204,7 +199,7 @@ public final class BrokerParts {
                         .map(endpoint -> endpoint.address())
                         .toList(),
                 config.voters(),
-                () -> cluster,
+                cluster::identity,
                 Feature.FORMAT.highest(),
                 this::formatVersion,
                 counters,
@@ -273,13 +268,7 @@ public final class BrokerParts {
                 metadata,
                 leaders,
                 fitness);
-        this.metadataBirth = new MetadataBirth(
-                config,
-                directories.holdMetadata() || mayBeginMetadataAnew(),
-                loop,
-                peers,
-                () -> clusterId() == null ? peers.callersCluster() : clusterId(),
-                this::metadataReplica);
+        this.metadataBirth = new MetadataBirth(this, cluster, directories.holdMetadata() || mayBeginMetadataAnew());
     }
 
     /** Connects the core to the components that were built on it. */
@@ -390,20 +379,12 @@ public final class BrokerParts {
 
     /** The cluster has told its id: the log directories belong to it from now on. */
     public void joinCluster(ClusterIdentity joined) {
-        cluster = joined;
-        directories
-                .working()
-                .forEach(directory -> environment.scheduler().blocking().execute(() -> {
-                    try {
-                        directory.joinCluster(joined.id(), joined.foundingId());
-                    } catch (IOException e) {
-                        LOG.error("Failed to record the cluster id in {}", directory.path(), e);
-                    }
-                }));
+        cluster.registered(joined);
     }
 
     /** Closes what is left; completes on any thread. */
     public CompletableFuture<Void> close() {
+        metadataBirth.stop();
         shards.stop();
         peers.close();
         return directories.close();
@@ -489,7 +470,12 @@ public final class BrokerParts {
     }
 
     String clusterId() {
-        return cluster.id();
+        return cluster.identity().id();
+    }
+
+    /** See {@link ClusterIdentity#foundingId}. */
+    public @Nullable String foundingId() {
+        return cluster.identity().foundingId();
     }
 
     public LogDirectories directories() {

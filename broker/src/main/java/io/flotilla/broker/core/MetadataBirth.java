@@ -4,161 +4,220 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.MetadataBegunRequest;
 import io.flotilla.wire.message.MetadataBegunResponse;
+import io.flotilla.wire.text.Uuids;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whom a broker without a metadata log takes for the metadata group. In a cluster that starts for the first time these
- * are the voters that its properties name. A voter that has lost its disk looks the same, but it has voted and acknowledged
- * before, and must not take part as if it had not. So it asks the others: where one of them has entries, this broker has lost its
- * own, and learns the group from its leader; where none has, they begin together. A majority is enough for that, once those that
- * live have had the time to answer. On the metadata partition's loop.
+ * Takes a broker without a metadata log into a cluster: asks the voters in rounds, and follows the {@link FoundingRule}. On the metadata
+ * partition's loop, except where a method says otherwise.
  *
- * <p>The voters may have changed since the properties were written, in the extreme from this broker alone to others. Those then
- * call it, which tells that there is a cluster already: it does not found another one.
+ * <p><b>A broker stores its cluster's founding id, and names it on every link, before it creates its metadata log.</b> Brokers with
+ * different ids refuse each other, so Raft never compares the entries of two histories.
  */
+@NullMarked
 public final class MetadataBirth {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataBirth.class);
     private static final long FIRST_RETRY_MS = 10;
-    private static final long MAX_RETRY_MS = 100;
+    private static final long MAX_RETRY_MS = 50;
     private static final long TIMEOUT_MS = 1_000;
-    /** Brokers that live have called and answered by then: they dial at least twice a second. */
-    private static final long PATIENCE_MS = 1_000;
 
-    private final int nodeId;
-    private final Collection<Integer> voters;
-    /** No voters are named: nobody is to join this broker. */
-    private final boolean isAlone;
+    /** A sole voter has nobody to ask. If it has lost its disk, its cluster's other brokers call it twice a second. */
+    private static final long SOLE_VOTER_LISTENS_MS = 1_000;
 
+    /** Brokers that start together wait for each other briefly, which needs no log line. */
+    private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final BrokerParts parts;
+    private final BrokerConfig config;
+    private final Set<Integer> voters;
+    private final OwnCluster cluster;
     private final boolean hasLog;
     private final EventLoop loop;
-    private final Peers peers;
-    private final Supplier<String> cluster;
-    private final Supplier<ReplicaView> replica;
-    private final TreeMap<Integer, Boolean> answers = new TreeMap<>();
-    private final CompletableFuture<Collection<Integer>> found = new CompletableFuture<>();
-    private boolean patient = true;
+    private final FoundingRule rule;
+    private final Backoff backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS);
+    private final CompletableFuture<Collection<Integer>> members = new CompletableFuture<>();
 
-    /**
-     * @param hasLog whether this broker has a metadata log
-     * @param cluster the cluster to which this broker's data belongs, or a broker that has called it; null if neither is known
-     * @param replica this broker's replica of the metadata log, or null until it is open
-     */
-    MetadataBirth(
-            BrokerConfig config,
-            boolean hasLog,
-            EventLoop loop,
-            Peers peers,
-            Supplier<String> cluster,
-            Supplier<ReplicaView> replica) {
-        this.nodeId = config.nodeId();
+    /** The answers on which this process has founded the cluster; empty if it has not. */
+    private Map<Integer, MetadataBegunResponse> counted = Map.of();
+
+    private boolean joinsLate;
+    private long reportNanos;
+    private volatile @Nullable String waitReason;
+    private volatile boolean stopped;
+
+    /** @param hasLog whether this broker has a metadata log */
+    MetadataBirth(BrokerParts parts, OwnCluster cluster, boolean hasLog) {
+        this.parts = parts;
+        this.config = parts.config();
         this.voters = config.voters().keySet();
-        this.isAlone = config.get(BrokerProperties.VOTERS) == null;
-        this.hasLog = hasLog;
-        this.loop = loop;
-        this.peers = peers;
         this.cluster = cluster;
-        this.replica = replica;
+        this.hasLog = hasLog;
+        this.loop = parts.metadataLoop();
+        this.rule = new FoundingRule(
+                config.nodeId(),
+                voters,
+                config.get(BrokerProperties.CLUSTER_ID),
+                parts.rules().serving());
     }
 
-    /**
-     * Whether the metadata log of this broker has entries. Fails as long as that is not known: were it said of one that has none,
-     * others would wait to learn from it, and nobody would begin. Any thread.
-     */
-    public CompletableFuture<Boolean> begun() {
-        ReplicaView open = replica.get();
-        if (open != null) {
-            return CompletableFuture.supplyAsync(() -> open.quorum().status().lastIndex() > 0, open.loop());
+    /** Answers another broker. Fails while a log that may have entries is being opened. Any thread. */
+    public CompletableFuture<MetadataBegunResponse> answer(MetadataBegunRequest request) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    ClusterIdentity own = cluster.identity();
+                    MetadataBegunResponse earlier = counted.get(request.brokerId());
+                    return MetadataBegunResponse.builder()
+                            .begun(hasBegun())
+                            .incarnation(parts.incarnation())
+                            .voters(List.copyOf(voters))
+                            .clusterId(own.id())
+                            .foundingId(own.foundingId())
+                            .counted(earlier != null && earlier.incarnation() == request.incarnation())
+                            .build();
+                },
+                loop);
+    }
+
+    /** A term counts, not only an entry: the broker that asks may have voted in it, on a disk that it has lost. */
+    private boolean hasBegun() {
+        ReplicaView replica = parts.metadataReplica();
+        if (replica == null && hasLog) {
+            throw new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, "the metadata log is being opened");
         }
-        return hasLog
-                ? CompletableFuture.failedFuture(
-                        new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, "the metadata log is being opened"))
-                : CompletableFuture.completedFuture(false);
+        return joinsLate || replica != null && replica.quorum().status().term() > 0;
+    }
+
+    /** Says whom this broker waits for before it creates its metadata log; null if it does not wait. Any thread. */
+    @Nullable
+    String waitReason() {
+        return waitReason;
     }
 
     /**
-     * Completes with the first members of the group, none if they are to be learnt. Fails with {@link BootstrapException} when there
-     * is a cluster, but none of the voters has its metadata. To be called once.
+     * Completes with the first members of the group, or with none if a leader must name them. Fails with {@link BootstrapException} if
+     * the broker must stop. Call it once.
      */
     CompletableFuture<Collection<Integer>> members() {
-        if (!voters.contains(nodeId)) {
-            found.complete(List.of());
-        } else if (hasLog || isAlone && cluster.get() == null) {
-            found.complete(voters);
+        boolean isVoter = voters.contains(config.nodeId());
+        reportNanos = nowNanos() + FIRST_REPORT_NANOS;
+        if (hasLog || !isVoter && cluster.identity().id() != null) {
+            members.complete(isVoter ? voters : List.of());
+        } else if (config.isOnlyVoter() && config.get(BrokerProperties.VOTERS) != null) {
+            loop.schedule(this::askVoters, SOLE_VOTER_LISTENS_MS);
         } else {
-            loop.schedule(
-                    () -> {
-                        patient = false;
-                        decide();
-                    },
-                    PATIENCE_MS);
-            ask(new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS));
+            askVoters();
         }
-        return found;
+        return members;
     }
 
-    private void ask(Backoff backoff) {
-        MetadataBegunRequest request = new MetadataBegunRequest(nodeId);
-        for (int voter : voters) {
-            if (voter != nodeId) {
-                peers.<MetadataBegunResponse>call(voter, ApiKey.METADATA_BEGUN, (short) 0, request, TIMEOUT_MS)
-                        .thenAccept(response -> {
-                            boolean begun = response.begun();
-                            boolean answered = response.errorCode() == 0;
-                            loop.execute(() -> answered(voter, answered, begun));
-                        });
-            }
+    /** The broker closes its directories. Any thread. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Answers of earlier rounds do not count, because a voter may have entered a cluster since. */
+    private void askVoters() {
+        ClusterIdentity own = cluster.identity();
+        String knownId = own.id() != null ? own.id() : parts.peerLinks().callersCluster();
+        ClusterIdentity known = new ClusterIdentity(knownId, own.foundingId());
+        SortedMap<Integer, MetadataBegunResponse> answers = new TreeMap<>();
+        CompletableFuture.allOf(voters.stream()
+                        .filter(voter -> voter != config.nodeId())
+                        .map(voter -> ask(voter, answers))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(() -> take(rule.decide(known, answers), answers), loop);
+    }
+
+    private CompletableFuture<Void> ask(int voter, Map<Integer, MetadataBegunResponse> answers) {
+        var request = new MetadataBegunRequest(config.nodeId(), parts.incarnation());
+        return parts.peers()
+                .<MetadataBegunResponse>call(voter, ApiKey.METADATA_BEGUN, (short) 0, request, TIMEOUT_MS)
+                .thenAcceptAsync(
+                        answer -> {
+                            if (answer.errorCode() == ErrorCode.NONE.code()) {
+                                answers.put(voter, answer);
+                            }
+                        },
+                        loop)
+                .exceptionally(_ -> null);
+    }
+
+    private void take(FoundingRule.Step step, Map<Integer, MetadataBegunResponse> answers) {
+        if (stopped) {
+            return;
         }
-        loop.schedule(
-                () -> {
-                    if (!found.isDone()) {
-                        ask(backoff);
+        switch (step) {
+            case FoundingRule.Found() -> {
+                var random = parts.environment().random().newGenerator();
+                enter(Uuids.text(Identifiers.random(random)), () -> {
+                    LOG.info("No metadata voter has a cluster: founding one with the voters {}", voters);
+                    counted = answers;
+                    members.complete(voters);
+                });
+            }
+            case FoundingRule.Join(String foundingId, boolean votes) ->
+                enter(foundingId, () -> {
+                    joinsLate = !votes;
+                    if (joinsLate) {
+                        LOG.info("This broker has no cluster metadata: replicating it from the others");
+                    }
+                    members.complete(votes ? voters : List.of());
+                });
+            case FoundingRule.Wait(String reason) -> askAgain(reason);
+            case FoundingRule.Refuse(String reason) -> members.completeExceptionally(new BootstrapException(reason));
+        }
+    }
+
+    /** Links that are up have shaken hands without the id, and may lead to another cluster. */
+    private void enter(@Nullable String foundingId, Runnable then) {
+        CompletableFuture<Void> named = foundingId == null || cluster.identity().id() != null
+                ? CompletableFuture.completedFuture(null)
+                : cluster.adopt(foundingId).thenCompose(_ -> parts.peerLinks().redial());
+        named.whenCompleteAsync(
+                (_, failure) -> {
+                    if (failure == null) {
+                        waitReason = null;
+                        then.run();
+                    } else {
+                        askAgain("cannot store the cluster's founding id: "
+                                + Futures.cause(failure).getMessage());
                     }
                 },
-                backoff.nextMs());
+                loop);
     }
 
-    private void answered(int voter, boolean valid, boolean begun) {
-        if (!valid || found.isDone()) {
-            return;
+    private void askAgain(String reason) {
+        waitReason = reason;
+        if (nowNanos() - reportNanos >= 0) {
+            reportNanos = nowNanos() + REPORT_NANOS;
+            LOG.info("Broker {} has no cluster yet; {}", config.nodeId(), reason);
         }
-        answers.put(voter, begun);
-        if (begun) {
-            LOG.info("Broker {} has cluster metadata and this broker has none: replicating it from the others", voter);
-            found.complete(List.of());
-        } else {
-            decide();
-        }
+        loop.schedule(this::askVoters, backoff.nextMs());
     }
 
-    /** Called as long as no voter is known to have metadata. */
-    private void decide() {
-        boolean all = answers.size() == voters.size() - 1;
-        boolean majority = answers.size() + 1 > voters.size() / 2;
-        String known = cluster.get();
-        if (found.isDone()) {
-            return;
-        }
-        // An only voter has nobody to ask, and can but wait for calls.
-        if (known == null && majority && (!patient || all && voters.size() > 1)) {
-            found.complete(voters);
-        } else if (known != null && all && !patient) {
-            found.completeExceptionally(new BootstrapException("There is a cluster " + known
-                    + ", but no voter in controller.quorum.voters has its metadata. Put back the"
-                    + " log directory that has it; or, if the cluster has other voters now, name them there. Then start"
-                    + " this broker again"));
-        }
+    private long nowNanos() {
+        return parts.environment().clock().nanoTime();
     }
 }

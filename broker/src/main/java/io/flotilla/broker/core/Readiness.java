@@ -57,6 +57,10 @@ public final class Readiness {
         if (current) {
             return null;
         }
+        String founding = parts.metadataBirth().waitReason();
+        if (founding != null) {
+            return founding;
+        }
         return registered
                 ? "waiting for the cluster metadata; if this lasts, this broker and the metadata leader cannot"
                         + " reach each other: check controller.quorum.voters of both, and advertised.listeners here"

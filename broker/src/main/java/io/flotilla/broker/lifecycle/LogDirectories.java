@@ -26,6 +26,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -244,9 +245,10 @@ public final class LogDirectories {
         return firstKnown(MetaProperties::clusterId);
     }
 
-    /** That cluster's founding id, or null. */
+    /** That cluster's founding id, or null. A directory stores one before it knows the cluster's id. */
     public String foundingId() {
-        return firstKnown(MetaProperties::foundingId);
+        String cluster = clusterId();
+        return firstKnown(stored -> Objects.equals(stored.clusterId(), cluster) ? stored.foundingId() : null);
     }
 
     private String firstKnown(Function<MetaProperties, String> part) {

@@ -68,7 +68,7 @@ final class PeerCaller implements ConnectionHandler {
     @Override
     public void frame(Connection connection, ByteBuf frame) {
         boolean hello = AcceptedConnection.startsWith(frame, ApiKey.PEER_HELLO);
-        if (reception.isClosed() || guest != null && reception.isOutlived(guest)) {
+        if (reception.isClosed() || guest != null && (reception.isOutlived(guest) || reception.isForeign(guest))) {
             frame.release();
             connection.close();
             return;

@@ -166,6 +166,17 @@ final class PeerLink implements ConnectionHandler {
         });
     }
 
+    /** Replaces the connection. Completes once no frame can leave on the old one. */
+    CompletableFuture<Void> redial(String reason) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    if (connection != null) {
+                        laneEnded(reason);
+                    }
+                },
+                loop);
+    }
+
     /** Repeats the handshake now, so that the other broker gets this one's newest stamps. */
     void publishStamps() {
         loop.execute(() -> {

@@ -100,6 +100,10 @@ public final class PeerLinks implements Peers {
         return reception.callersCluster();
     }
 
+    boolean hasCluster() {
+        return identity.cluster().get().name() != null;
+    }
+
     /** Any thread. */
     public ClusterIds clusterIds() {
         return reception.clusterIds();
@@ -108,6 +112,13 @@ public final class PeerLinks implements Peers {
     /** The living brokers that hold a link to this one, whether this one has heard of them otherwise or not. Any thread. */
     public SortedSet<Integer> callers() {
         return reception.callers();
+    }
+
+    /** Call it when this broker has entered a cluster. Once it completes, frames leave only after a handshake that names it. Any thread. */
+    public CompletableFuture<Void> redial() {
+        return CompletableFuture.allOf(links.values().stream()
+                .map(link -> link.redial("reconnecting as a member of the cluster"))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Sends {@link StampExchange#published} on every link that is up. Any thread. */

@@ -102,6 +102,9 @@ final class PeerReception {
         private volatile long heardNanos;
         private volatile boolean gone;
 
+        /** As its last handshake named it. */
+        private volatile ClusterIdentity cluster = new ClusterIdentity(null, null);
+
         /** Its newest stamps, while it may be a copy. */
         private final AtomicReference<List<DirectoryStamp>> unconfirmed = new AtomicReference<>(List.of());
 
@@ -153,6 +156,7 @@ final class PeerReception {
             // Gone without a word, or given up by the same process. Nobody waits for the network to give up too.
             before.close();
         }
+        guest.cluster = new ClusterIdentity(hello.clusterId(), hello.foundingId());
         if (hello.clusterId() != null && identity.cluster().get().id() == null) {
             callersCluster = hello.clusterId();
         }
@@ -293,6 +297,11 @@ final class PeerReception {
      */
     boolean isOutlived(Guest guest) {
         return guests.get(guest.nodeId) != guest;
+    }
+
+    /** Whether this broker has entered another cluster than the guest's since it accepted the guest. */
+    boolean isForeign(Guest guest) {
+        return identity.cluster().get().conflictsWith(guest.cluster);
     }
 
     /** Sends everybody away, and lets nobody in any more. */

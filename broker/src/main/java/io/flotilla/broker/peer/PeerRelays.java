@@ -102,6 +102,10 @@ public final class PeerRelays {
 
     /** On the third broker: passes a request on to its target. The caller keeps owning the request. */
     public CompletableFuture<RelayResponse> forward(RelayRequest request) {
+        if (!links.hasCluster()) {
+            // It accepts brokers of any cluster, so it could connect two that refuse each other.
+            return CompletableFuture.failedFuture(new PeerException("this broker has no cluster yet", false));
+        }
         if (request.body() != null) {
             request.body().retain();
         }

@@ -57,6 +57,11 @@ public class ServingRules {
         return 0;
     }
 
+    /** A cluster is founded only once all of its first voters have said that they are empty. */
+    public boolean mayFound(int emptyVoters, int voters) {
+        return emptyVoters == voters;
+    }
+
     /** Where share partitions write: an acknowledgement is answered once this store has committed it. */
     public ShareStateStore shareStore(ShareStateStore store) {
         return store;

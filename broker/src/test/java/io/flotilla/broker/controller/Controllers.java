@@ -72,6 +72,7 @@ public final class Controllers {
                 List.of(GroupCoordinators.topic(config)),
                 live,
                 new SplittableRandom(42),
+                null,
                 List::of,
                 false,
                 config.eventLoops(),

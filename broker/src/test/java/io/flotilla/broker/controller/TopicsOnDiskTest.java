@@ -37,6 +37,7 @@ class TopicsOnDiskTest {
                         config,
                         new TopicDefaults(state, config, List.of(GroupCoordinators.topic(config))),
                         new SplittableRandom(1),
+                        null,
                         () -> List.of(logs))
                 .register(Controllers.heldAtFloor()
                         .brokerId(broker)

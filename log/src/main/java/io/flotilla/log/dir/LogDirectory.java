@@ -227,6 +227,8 @@ public final class LogDirectory implements DirectoryView {
      * Notes which cluster this directory belongs to, when it was opened without knowing: a broker that starts for the first
      * time learns the cluster's id only once it has joined. From then on the directory is refused to other clusters. Does
      * nothing when the id is the one known already.
+     *
+     * @param clusterId null to store only the founding id, which comes first
      */
     public void joinCluster(String clusterId, String foundingId) throws IOException {
         identity.joinCluster(clusterId, foundingId);

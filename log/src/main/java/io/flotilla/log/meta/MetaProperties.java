@@ -17,7 +17,7 @@ import java.util.UUID;
  * @param nodeId the broker
  * @param directoryId the directory itself, chosen when it was first used
  * @param formatVersion the newest format that files in the directory may have; 1 or more
- * @param foundingId tells apart clusters with the same configured id; null in other clusters
+ * @param foundingId identifies the cluster until its id is known; later it tells apart clusters with the same configured id, and is null in others
  */
 public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int formatVersion, String foundingId) {
     /** Name of the file. */

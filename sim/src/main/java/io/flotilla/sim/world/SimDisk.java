@@ -108,7 +108,7 @@ public final class SimDisk {
     }
 
     /** Calls off a crash that has not come yet. */
-    void cancelCrash() {
+    public void cancelCrash() {
         untilCrash = -1;
     }
 

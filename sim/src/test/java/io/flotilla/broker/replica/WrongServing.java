@@ -30,6 +30,13 @@ public final class WrongServing {
                         .toList());
     }
 
+    public static final ServingRules MAJORITY_FOUNDS = new ServingRules() {
+        @Override
+        public boolean mayFound(int emptyVoters, int voters) {
+            return emptyVoters > voters / 2;
+        }
+    };
+
     public static final ServingRules SILENT_HOLDER_IGNORED = new ServingRules() {
         @Override
         long unknownHolderPosition() {

@@ -7,13 +7,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster that a broker belongs to. Either part is null if the broker does not know it.
  *
- * @param foundingId tells apart clusters that got the same id from {@code cluster.id}
+ * @param id null until the cluster has registered the broker
+ * @param foundingId random, and drawn before the cluster's first metadata entry. It becomes the id, and is null from then on, unless
+ *     {@code cluster.id} gives the id. Then it tells apart clusters with the same id
  */
 @NullMarked
 public record ClusterIdentity(@Nullable String id, @Nullable String foundingId) {
     /** Whether these are known to be different clusters. */
     public boolean conflictsWith(ClusterIdentity other) {
+        if ((id == null) != (other.id == null)) {
+            return id == null ? other.excludes(foundingId) : excludes(other.foundingId);
+        }
         return differ(id, other.id) || differ(foundingId, other.foundingId);
+    }
+
+    private boolean excludes(@Nullable String founding) {
+        return founding != null && !founding.equals(id) && !founding.equals(foundingId);
+    }
+
+    /** The id, or the founding id until there is one; null if the broker has no cluster. */
+    public @Nullable String name() {
+        return id != null ? id : foundingId;
     }
 
     private static boolean differ(@Nullable String one, @Nullable String other) {
@@ -23,6 +37,7 @@ public record ClusterIdentity(@Nullable String id, @Nullable String foundingId) 
     /** The name for messages, on one line. */
     @Override
     public String toString() {
-        return ControlCharacters.hide(id + (foundingId == null ? "" : " (founding " + foundingId + ")"));
+        return ControlCharacters.hide(
+                name() + (id == null || foundingId == null ? "" : " (founding " + foundingId + ")"));
     }
 }

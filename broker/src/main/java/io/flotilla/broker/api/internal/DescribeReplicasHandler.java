@@ -95,7 +95,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                                 .foreignCallers(clusters.foreign().entrySet().stream()
                                         .map(caller -> new ForeignCaller(
                                                 caller.getKey(),
-                                                caller.getValue().id(),
+                                                caller.getValue().name(),
                                                 caller.getValue().foundingId()))
                                         .toList())
                                 .build());

@@ -39,12 +39,10 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.log.LogOffsets;
 import io.flotilla.log.model.LogId;
 import io.flotilla.raft.core.RecoveryTerms;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.DescribeTopicRulesRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
 import io.flotilla.wire.message.MetadataBegunRequest;
-import io.flotilla.wire.message.MetadataBegunResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -82,6 +80,7 @@ public final class ControllerComponent implements Component {
                 parts.internalTopics(),
                 parts.fitness(),
                 parts.environment().random().newGenerator(),
+                parts.foundingId(),
                 parts.directories()::logs,
                 parts.directories().ignoreCase(),
                 parts.environment().scheduler().loops(),
@@ -173,9 +172,7 @@ public final class ControllerComponent implements Component {
                 Handler.of(
                         MetadataBegunRequest.class,
                         Access.cluster(Operation.CLUSTER_ACTION),
-                        (context, request) -> parts.metadataBirth()
-                                .begun()
-                                .thenApply(begun -> new MetadataBegunResponse(ErrorCode.NONE.code(), begun))),
+                        (context, request) -> parts.metadataBirth().answer(request)),
                 new RegisterBrokerHandler(leader),
                 new UnregisterBrokerHandler(leader),
                 new UpdateFeaturesHandler(leader),

@@ -85,6 +85,7 @@ public final class AdminFixture {
                         List.of(GroupCoordinators.topic(config)),
                         liveness,
                         new SplittableRandom(1),
+                        null,
                         List::of,
                         false,
                         1,
