@@ -15,7 +15,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-brokers
-  # No broker is ready until a majority of the voters runs.
+  # No broker is ready until a majority of the voters runs, and in a new cluster all of them.
   podManagementPolicy: Parallel
   updateStrategy:
     {{- toYaml .Values.updateStrategy | nindent 4 }}

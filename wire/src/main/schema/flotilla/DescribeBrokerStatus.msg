@@ -56,3 +56,4 @@ response
   codecFailures  []string    tag 15  # a clause for each codec whose native library does not load
   recoveredAfterRestore int32 tag 20   # the partitions that it had continue from their most complete copies; 0 after a day
   holdsLevels    bool        tag 21  # feature.auto.upgrade.enable=false
+  metadataDiffersFrom int32 = -1 tag 23   # a broker whose committed metadata differs from this one's

@@ -55,6 +55,16 @@ public final class RangeChecksums {
         return checksums.done;
     }
 
+    /** Whether another replica has read the same range as this one, and holds something else there. */
+    static boolean differ(RangeChecksumResponse here, RangeChecksumResponse there) {
+        return there.errorCode() == ErrorCode.NONE.code()
+                && there.firstIndex() == here.firstIndex()
+                && there.lastIndex() == here.lastIndex()
+                // Where compaction has been, on either, the same records may stand in other bytes.
+                && here.firstIndex() > Math.max(here.alteredIndex(), there.alteredIndex())
+                && (there.checksum() != here.checksum() || there.bytes() != here.bytes());
+    }
+
     private void begin() {
         next = range.firstIndex() == 0 ? log.firstIndex() : range.firstIndex();
         answer.startIndex(log.firstIndex()).commitIndex(commitIndex).firstIndex(next);

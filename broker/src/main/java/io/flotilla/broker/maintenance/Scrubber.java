@@ -278,12 +278,7 @@ public final class Scrubber {
         }
         if (there.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()) {
             LOG.warn("{}: broker {} found corruption: {}", replica.name(), member, there.errorMessage());
-        } else if (there.errorCode() == ErrorCode.NONE.code()
-                && there.firstIndex() == here.firstIndex()
-                && there.lastIndex() == here.lastIndex()
-                // Where compaction has been, on either, the same records may stand in other bytes.
-                && here.firstIndex() > Math.max(here.alteredIndex(), there.alteredIndex())
-                && (there.checksum() != here.checksum() || there.bytes() != here.bytes())) {
+        } else if (RangeChecksums.differ(here, there)) {
             differences.increment();
             LOG.error(
                     "{}: offsets {} to {} differ between this broker and broker {}, although all batch checksums are valid:"

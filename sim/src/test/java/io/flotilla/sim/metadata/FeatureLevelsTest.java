@@ -44,8 +44,13 @@ class FeatureLevelsTest {
     }
 
     @Test
-    void levelsRiseOnceAVoterThatNeverStartedIsRemoved() {
-        cluster.start(2);
+    void levelsRiseOnceAVoterThatNeverRegisteredIsRemoved() {
+        SimBroker founder = cluster.add(CalmCluster.VOTERS);
+        cluster.add(CalmCluster.VOTERS);
+        cluster.add(CalmCluster.VOTERS);
+        cluster.runUntil(() -> founder.broker().replicas().directories().foundingId() != null);
+        cluster.broker(3).kill();
+        cluster.runUntil(founder::isReady);
         cluster.run(3_000);
         assertThat(cluster.image(1).features().formatVersion()).isEqualTo(FormatGate.FLOOR);
 

@@ -59,7 +59,8 @@ public final class BrokerProperties {
             .emptyIsUnset()
             .doc(
                     "The brokers that vote on the cluster's metadata when the cluster starts for the first time, with the addresses"
-                            + " brokers reach them at; the same on every broker. Later the voters change at run time, and what the"
+                            + " brokers reach them at; the same on every broker. A new cluster waits until all of them run."
+                            + " Later the voters change at run time, and what the"
                             + " metadata says counts; change this too then, for a broker that has lost its disk asks these whether"
                             + " there is a cluster. A broker not among them joins the cluster and follows the metadata. Unset: this"
                             + " broker is a cluster of its own.");

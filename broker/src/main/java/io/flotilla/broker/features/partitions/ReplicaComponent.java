@@ -12,6 +12,7 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.features.connections.ListenerComponent;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.ForceReplicaHandler;
+import io.flotilla.broker.maintenance.MetadataComparison;
 import io.flotilla.broker.maintenance.RangeChecksumHandler;
 import io.flotilla.broker.maintenance.ReadCommittedHandler;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -36,12 +37,16 @@ public final class ReplicaComponent implements Component {
     private static final long CLOSE_POLL_MS = 20;
     private static final long TREND_POLL_MS = 2_000;
 
+    private static final long COMPARISON_MS = 2_000;
+
     private final BrokerParts parts;
     private final ListenerComponent listeners;
     private final Replicas replicas;
     private final DiskTrends trends;
     private final PeriodicTask trendSamples;
     private final RestoreRecovery restoreRecovery;
+    private final MetadataComparison comparison;
+    private final PeriodicTask comparisons;
     private MetadataImage previous = MetadataImage.EMPTY;
 
     public ReplicaComponent(BrokerParts parts, ListenerComponent listeners) {
@@ -58,6 +63,9 @@ public final class ReplicaComponent implements Component {
                 parts.controller(),
                 parts.metadataLoop(),
                 parts.environment().clock());
+        this.comparison = new MetadataComparison(
+                replicas, parts.copies(), parts.environment().scheduler().blocking());
+        this.comparisons = PeriodicTask.everyAsync(parts.metadataLoop(), COMPARISON_MS, comparison::compareNext);
         BrokerGauges.follow(parts.metrics(), replicas, parts.metadata());
         BrokerGauges.followTransactions(
                 parts.metrics(), replicas, parts.environment().clock());
@@ -69,6 +77,7 @@ public final class ReplicaComponent implements Component {
                 .codecFailures(NativeCodecs.knownFailures())
                 .holdsLevels(!parts.config().get(BrokerProperties.FEATURE_AUTO_UPGRADE))
                 .clockProblem(parts.clusterClock().problem().orElse(""))
+                .metadataDiffersFrom(comparison.differsFrom())
                 .strayLogs(StrayReport.of(parts.directories().working()));
     }
 
@@ -122,6 +131,7 @@ public final class ReplicaComponent implements Component {
     @Override
     public void metadataLoaded() {
         trendSamples.start();
+        comparisons.start(0);
         restoreRecovery.logsOpening();
     }
 
@@ -159,7 +169,7 @@ public final class ReplicaComponent implements Component {
 
     @Override
     public List<PeriodicTask> tasks() {
-        return List.of(trendSamples);
+        return List.of(trendSamples, comparisons);
     }
 
     @Override

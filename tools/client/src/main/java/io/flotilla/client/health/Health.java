@@ -15,6 +15,7 @@ public record Health(List<Finding> findings) {
     /** To watch something new, add its {@link Finding.Kind} and a check here. */
     private static final List<Function<ClusterState, Stream<Finding>>> CHECKS = List.of(
             TopologyChecks::split,
+            TopologyChecks::differingMetadata,
             TopologyChecks::singlePoints,
             BrokerChecks::down,
             LinkChecks::cutOff,

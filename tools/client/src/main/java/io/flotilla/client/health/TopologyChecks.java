@@ -27,6 +27,15 @@ final class TopologyChecks {
         });
     }
 
+    static Stream<Finding> differingMetadata(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .filter(broker -> broker.status().metadataDiffersFrom() >= 0)
+                .map(broker -> new Finding(
+                        Kind.METADATA_DIFFERS,
+                        "The cluster metadata of broker %d differs from that of broker %d"
+                                .formatted(broker.id(), broker.status().metadataDiffersFrom())));
+    }
+
     /** A single broker or rack is plainly deliberate, and gets no finding. */
     static Stream<Finding> singlePoints(ClusterState cluster) {
         return Redundancy.of(cluster).stream()

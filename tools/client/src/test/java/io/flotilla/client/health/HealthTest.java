@@ -51,6 +51,7 @@ class HealthTest {
     private final List<StrayLogs> strays = new ArrayList<>();
     private final Map<Integer, List<RegistryLimit>> registryLimits = new HashMap<>();
     private String clockProblem = "";
+    private int metadataDiffersFrom = -1;
     private Presence absence = Presence.DOWN;
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
@@ -403,6 +404,14 @@ class HealthTest {
     }
 
     @Test
+    void metadataThatDiffersDegradesTheCluster() {
+        metadataDiffersFrom = 0;
+
+        assertThat(messages()).containsExactly("The cluster metadata of broker 1 differs from that of broker 0");
+        assertThat(Health.of(cluster()).status()).isEqualTo(Health.Status.DEGRADED);
+    }
+
+    @Test
     void strayLogsAreAdviceWithTheirSizeAndACommand() {
         strays.add(new StrayLogs("/data", 1, 2_048, List.of("a-0.x-stray")));
         strays.add(new StrayLogs("/it's data", 9, 4_096, List.of("b-0.x-stray", "b-1.x-stray")));
@@ -480,6 +489,7 @@ class HealthTest {
                         DescribeBrokerStatusResponse.builder()
                                 .problems(id == 1 ? unfit : List.of())
                                 .clockProblem(id == 1 ? clockProblem : "")
+                                .metadataDiffersFrom(id == 1 ? metadataDiffersFrom : -1)
                                 .strayLogs(id == 1 ? strays : List.of())
                                 .registryLimits(registryLimits.getOrDefault(id, List.of()))
                                 .build(),
