@@ -19,8 +19,9 @@ class EnteringAClusterTest extends PeerLinksFixture {
     @ValueSource(booleans = {true, false})
     void onlyItsOwnClusterReceivesItsFrames(boolean sameCluster) {
         enter(sameCluster);
-        newcomer.links.redial();
+        var redialed = newcomer.links.redial();
         loop.advance(100);
+        assertThat(redialed).isCompleted();
 
         newcomer.send(1, "entries");
         loop.advance(100);
