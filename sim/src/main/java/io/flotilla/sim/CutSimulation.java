@@ -10,6 +10,7 @@ import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.CutPlan.Trouble;
 import io.flotilla.sim.cluster.Health;
 import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.cluster.VolumeCopy;
 import io.flotilla.sim.faults.PassingFaults;
 import io.flotilla.sim.oracles.Oracle;
 import io.flotilla.sim.pipeline.Pipeline;
@@ -59,7 +60,7 @@ public final class CutSimulation {
     private final CutPlan plan;
     private final SimCluster cluster;
     private final SimObjectStore store;
-    private final EmptyDisks emptyDisks;
+    private final List<VolumeCopy> emptyDisks;
     private final RestoreOperator operator;
     private final Pipeline pipeline;
     private final Set<Reached> reached = EnumSet.noneOf(Reached.class);
@@ -73,10 +74,9 @@ public final class CutSimulation {
         this.cluster = new SimCluster(
                 plan.brokers(), 1, world, network, new Oracle(world), variant, true, plan.properties(random));
         this.store = cluster.objectStore();
-        this.emptyDisks = new EmptyDisks(cluster);
+        this.emptyDisks = cluster.copyVolumes();
         this.operator = new RestoreOperator(network, cluster);
         this.pipeline = new Pipeline(network, plan.brokers(), plan.trimsInputs(), this::highWatermark);
-        cluster.stopObserving();
     }
 
     public static Outcome run(SimOptions options, Variant variant, CutPlan plan) {
@@ -118,7 +118,7 @@ public final class CutSimulation {
         cluster.running().forEach(SimBroker::kill);
         pipeline.stop();
         operator.await(() -> !store.hasLateChanges(), "the store does not come to rest");
-        emptyDisks.install();
+        cluster.restore(emptyDisks);
         operator.heal();
 
         List<String> objections = operator.checkRestore(lost, Pipeline.PARTITIONS);

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.controller.MirrorAction;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.check.Partition;
 import io.flotilla.sim.FailoverPlan.Crash;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.ledger.Deployment;
@@ -24,7 +25,9 @@ import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs the {@link Ledger} on a primary, switches to a standby that lags behind it, and runs the ledger there. A primary that died returns with its producers. */
@@ -81,7 +84,6 @@ public final class FailoverSimulation {
                 variant,
                 false,
                 plan.properties(subnet));
-        cluster.stopObserving();
         return new RestoreOperator(network, cluster, subnet);
     }
 
@@ -112,11 +114,13 @@ public final class FailoverSimulation {
         }
         crashIf(Crash.BEFORE_THE_FAILOVER);
         standby.pass(random.nextInt(500));
+        Map<Partition, Long> copied = Ledger.PARTITIONS.stream()
+                .collect(Collectors.toMap(partition -> partition, standby.cluster.oracle()::lastStableOffset));
         open();
         if (dies) {
             restartPrimary();
         }
-        Loss loss = kind == Switch.PROMOTION ? Loss.NONE : new Loss(0, ledger.mark());
+        Loss loss = kind == Switch.PROMOTION ? Loss.NONE : Loss.ofFailover(copied, ledger.mark());
         // The standby lacks whatever the primary acknowledges now, so the ledger would miss it.
         standby.pass(2_000);
         if (!dies && primary.cluster.running().stream().anyMatch(broker -> closedTopics(broker) > 0)) {

@@ -13,6 +13,7 @@ import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.BucketOwner.Setting;
 import io.flotilla.sim.RestorePlan.Store;
 import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.cluster.VolumeCopy;
 import io.flotilla.sim.ledger.Ledger;
 import io.flotilla.sim.ledger.Loss;
 import io.flotilla.sim.oracles.ErasureOracle;
@@ -78,7 +79,7 @@ public final class LostClusterSimulation {
     private final RestoreOperator operator;
     private final Ledger ledger;
     private final Ledger.Target target;
-    private final EmptyDisks emptyDisks;
+    private final List<VolumeCopy> emptyDisks;
     private boolean warned;
 
     private LostClusterSimulation(SimOptions options, Variant variant, Plan plan) {
@@ -96,8 +97,7 @@ public final class LostClusterSimulation {
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
         this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
-        this.emptyDisks = new EmptyDisks(cluster);
-        cluster.stopObserving();
+        this.emptyDisks = cluster.copyVolumes();
     }
 
     public static Outcome run(SimOptions options, Variant variant, Plan plan) {
@@ -202,7 +202,7 @@ public final class LostClusterSimulation {
         if (plan.oldFormat()) {
             saveInOldFormat(image);
         }
-        emptyDisks.install();
+        cluster.restore(emptyDisks);
         owner.expireCredentialsSoon();
         operator.heal();
         warned |=

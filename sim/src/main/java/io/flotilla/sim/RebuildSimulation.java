@@ -66,7 +66,6 @@ public final class RebuildSimulation {
         this.script = new ScriptedCluster(network, cluster);
         this.lost = cluster.broker(1 + random.nextInt(cluster.size()));
         this.survivors = cluster.all().stream().filter(broker -> broker != lost).toList();
-        cluster.stopObserving();
     }
 
     /** Whether a seed plays a rebuild after its ordinary run. */

@@ -26,8 +26,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Plays a forced recovery whose old replicas return with their data. It has a cluster of its own, because the other oracles allow no
- * loss of committed entries. Brokers 1 to 3 of five vote on the metadata, and broker 3 survives.
+ * Plays a forced recovery whose old replicas return with their data. Brokers 1 to 3 of five vote on the metadata, and broker 3 survives.
  */
 @NullMarked
 public final class RecoverySimulation {
@@ -76,7 +75,6 @@ public final class RecoverySimulation {
                 : cluster.all().subList(3, 5);
         this.hosts = List.of(lost.get(0), lost.get(1), survivor);
         this.script = new ScriptedPartition(network, cluster, PARTITION, hosts);
-        cluster.stopObserving();
     }
 
     /** Whether a seed plays a recovery after its ordinary run. */
@@ -100,6 +98,7 @@ public final class RecoverySimulation {
         int lostRecords = random.nextInt(4);
         loseMajority(id, lostRecords);
         if (loss == Loss.WITH_METADATA) {
+            cluster.all().forEach(broker -> broker.expectStop(StopReason.SUPERSEDED_METADATA));
             force(PartitionId.METADATA);
         }
         force(id);
@@ -156,7 +155,6 @@ public final class RecoverySimulation {
 
     private void returnWithoutSurvivor() {
         if (loss == Loss.WITH_METADATA) {
-            cluster.all().forEach(broker -> broker.expectStop(StopReason.SUPERSEDED_METADATA));
             for (SimBroker broker : lost) {
                 broker.start();
                 script.await(
@@ -170,7 +168,11 @@ public final class RecoverySimulation {
             script.pass(10_000);
         }
         lost.forEach(oracle::check);
-        lost.forEach(broker -> broker.observe(() -> oracle.check(broker)));
+        cluster.observe(broker -> {
+            if (lost.contains(broker)) {
+                oracle.check(broker);
+            }
+        });
         lost.forEach(SimBroker::start);
         script.pass(5_000);
     }

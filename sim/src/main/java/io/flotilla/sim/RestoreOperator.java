@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.check.Partition;
 import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.client.explain.History;
@@ -208,6 +209,9 @@ final class RestoreOperator extends ScriptedCluster {
             return;
         }
         world.note("the operator recovers " + recovery.name() + " from broker " + recovery.survivor());
+        if (!recovery.keepsLeader()) {
+            cluster.oracle().rebase(new PartitionId(chosen.topicId(), chosen.partition()), chosen.commitIndex());
+        }
         if (recovery.keepsLeader() || force(recovery.survivor(), chosen, chosen.term(), recovery.highestTerm())) {
             recovery.rolledBack().forEach((broker, replica) -> force(broker, replica, ReplicaCodes.YIELD_TERM, 0));
         }

@@ -2,10 +2,10 @@ package io.flotilla.sim;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.sim.RestorePlan.Copies;
 import io.flotilla.sim.RestorePlan.Undo;
 import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.cluster.VolumeCopy;
 import io.flotilla.sim.faults.CopiedDirectories;
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.ledger.Deployment;
@@ -25,7 +25,6 @@ import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Runs the {@link Ledger} through a restore of all brokers from earlier copies. It has a cluster of its own, because the other oracles allow
- * no loss of committed entries.
- */
+/** Runs the {@link Ledger} through a restore of all brokers from earlier copies. */
 @NullMarked
 public final class RestoreSimulation {
     private static final int ONE_SEED_IN = 4;
@@ -81,7 +77,6 @@ public final class RestoreSimulation {
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
         this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
-        cluster.stopObserving();
     }
 
     /** Whether a seed plays a restore after its ordinary run. */
@@ -108,7 +103,7 @@ public final class RestoreSimulation {
         operator.pass(random.nextInt(2_000, 6_000));
         long firstCopy = ledger.mark();
         mayLackPartition = !plan.isOneMoment() && !isAddedPartitionStored();
-        Map<SimBroker, MemoryFileSystem> copies = plan.copies() == Copies.ARCHIVES ? archive() : snapshot();
+        List<VolumeCopy> copies = plan.copies() == Copies.ARCHIVES ? archive() : snapshot();
 
         ledger.stop();
         Deployment producers = ledger.startProducers(target);
@@ -121,7 +116,7 @@ public final class RestoreSimulation {
         operator.stop(cluster.all());
         operator.pass(100); // The last responses arrive.
         ledger.keepRunning(producers);
-        Map<SimBroker, MemoryFileSystem> originals = volumes();
+        List<VolumeCopy> originals = cluster.copyVolumes();
         Set<String> stored = SavedRecords.keys(cluster, image, false);
         long restored = ledger.mark();
 
@@ -129,7 +124,6 @@ public final class RestoreSimulation {
         operator.pass(plan.keepsProducers() ? 2_000 : 0);
         producers.stop();
         if (plan.undo() == Undo.NEVER) {
-
             check(
                     new Loss(firstCopy, restored, !plan.isOneMoment() || plan.keepsProducers(), !plan.isOneMoment()),
                     image,
@@ -158,29 +152,23 @@ public final class RestoreSimulation {
         ledger.startConsumers(target);
     }
 
-    private Map<SimBroker, MemoryFileSystem> volumes() {
-        Map<SimBroker, MemoryFileSystem> volumes = new LinkedHashMap<>();
-        cluster.all().forEach(broker -> volumes.put(broker, broker.disk().copy()));
-        return volumes;
-    }
-
-    private Map<SimBroker, MemoryFileSystem> archive() {
+    private List<VolumeCopy> archive() {
         operator.stop(cluster.all());
         ledger.acknowledged().forEach(record -> copied.merge(record.key(), 1, Integer::sum));
-        Map<SimBroker, MemoryFileSystem> copies = volumes();
+        List<VolumeCopy> copies = cluster.copyVolumes();
         operator.heal();
         return copies;
     }
 
     /** Returns the snapshots, the oldest first. */
-    private Map<SimBroker, MemoryFileSystem> snapshot() {
-        Map<SimBroker, MemoryFileSystem> copies = new LinkedHashMap<>();
+    private List<VolumeCopy> snapshot() {
+        List<VolumeCopy> copies = new ArrayList<>();
         for (SimBroker broker : shuffledBrokers()) {
             if (!copies.isEmpty()) {
                 awaitNextSnapshot();
             }
             world.note("a snapshot of " + broker.name());
-            copies.put(broker, broker.disk().snapshot());
+            copies.add(cluster.snapshot(broker));
             for (Replica replica : broker.broker().replicas().all()) {
                 long end = replica.log().offsetAfter(replica.quorum().status().durableIndex());
                 ledger.acknowledged().stream()
@@ -205,20 +193,19 @@ public final class RestoreSimulation {
         }
     }
 
-    private void restore(Map<SimBroker, MemoryFileSystem> copies) {
+    private void restore(List<VolumeCopy> copies) {
         world.note("all brokers are restored: " + plan);
-        copies.forEach((broker, files) -> {
-            Map<Path, byte[]> leftovers = CopiedDirectories.hiddenFiles(broker.disk());
-            broker.disk().restore(files);
-            if (plan.copies() == Copies.ARCHIVES) {
-                CopiedDirectories.replaceHiddenFiles(broker.disk(), leftovers);
-            }
-        });
+        Map<SimBroker, Map<Path, byte[]>> leftovers = new LinkedHashMap<>();
+        cluster.all().forEach(broker -> leftovers.put(broker, CopiedDirectories.hiddenFiles(broker.disk())));
+        cluster.restore(copies);
+        if (plan.copies() == Copies.ARCHIVES) {
+            leftovers.forEach((broker, files) -> CopiedDirectories.replaceHiddenFiles(broker.disk(), files));
+        }
         if (!plan.isOneMoment()) {
             cluster.all().forEach(broker -> broker.expectStop(StopReason.SUPERSEDED_METADATA));
         }
-        List<SimBroker> newestFirst = new ArrayList<>(copies.keySet());
-        Collections.reverse(newestFirst);
+        List<SimBroker> newestFirst =
+                copies.reversed().stream().map(VolumeCopy::broker).toList();
         // Against the runbook, an older snapshot may start first, unless producers would write to it.
         for (SimBroker broker : plan.keepsProducers() ? newestFirst : shuffledBrokers()) {
             broker.start();
@@ -236,7 +223,7 @@ public final class RestoreSimulation {
         }
     }
 
-    private void undo(Map<SimBroker, MemoryFileSystem> originals) {
+    private void undo(List<VolumeCopy> originals) {
         if (plan.undo() == Undo.TOGETHER) {
             operator.stop(cluster.all());
         }
@@ -245,21 +232,31 @@ public final class RestoreSimulation {
             // The restored brokers may have swept the originals' last objects, which those then upload again.
             store.expire(key -> !store.objects().containsKey(key));
         }
+        if (plan.undo() == Undo.TOGETHER) {
+            world.note("all brokers get their original volumes back");
+            cluster.restore(originals);
+            shuffledBrokers().forEach(SimBroker::start);
+            operator.heal();
+        } else {
+            returnOneByOne(originals);
+            operator.healByHand(histories -> histories.getLast());
+        }
+    }
+
+    private void returnOneByOne(List<VolumeCopy> originals) {
+        List<VolumeCopy> returned = new ArrayList<>();
         for (SimBroker broker : shuffledBrokers()) {
             operator.stop(List.of(broker));
             world.note(broker.name() + " gets its original volume back");
-            broker.disk().restore(originals.get(broker));
+            VolumeCopy original = originals.get(broker.id() - 1);
+            cluster.restore(List.of(original), returned);
+            returned.add(original);
             broker.start();
-            for (int seconds = plan.undo() == Undo.ONE_BY_ONE ? random.nextInt(2, 10) : 0; seconds > 0; seconds--) {
+            for (int seconds = random.nextInt(2, 10); seconds > 0; seconds--) {
                 operator.stopBrokersThatAsk();
                 operator.pass(1_000);
                 cluster.all().forEach(SimBroker::start);
             }
-        }
-        if (plan.undo() == Undo.ONE_BY_ONE) {
-            operator.healByHand(histories -> histories.getLast());
-        } else {
-            operator.heal();
         }
     }
 

@@ -75,6 +75,7 @@ public class ScriptedCluster {
     /** Forces a group to continue from one broker's replica, and returns the new term. */
     int force(SimBroker broker, Replica replica) {
         PartitionId id = replica.id();
+        cluster.oracle().rebase(id, replica.log().committedIndex());
         var request = new ForceReplicaRequest(
                 id.topicId(), id.partition(), replica.term(), replica.log().lastIndex(), 0);
         ForceReplicaResponse response = call(broker, request, ForceReplicaResponse.class);

@@ -8,6 +8,7 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RaftCore;
+import io.flotilla.sim.oracles.Checkpoint;
 import io.flotilla.sim.oracles.MetadataOracle;
 import io.flotilla.sim.oracles.Oracle;
 import io.flotilla.sim.oracles.TierOracle;
@@ -42,6 +43,7 @@ public final class SimCluster {
 
     private final Subnet subnet;
     private final SimNetwork network;
+    private final Oracle oracle;
     private final boolean twoDirectories;
     private final int maxOpenSegments;
     private final boolean holdsLevels;
@@ -55,7 +57,6 @@ public final class SimCluster {
     private final TierOracle tiers;
     private final MetadataOracle metadata;
     private final Metrics metrics = new Metrics();
-    private boolean observed = true;
     private Consumer<SimBroker> observer = broker -> {};
 
     /** Gives all brokers the properties in {@code overrides}; see also {@link #numberRack}. */
@@ -83,8 +84,9 @@ public final class SimCluster {
             Map<String, String> overrides) {
         this.subnet = subnet;
         this.network = network;
+        this.oracle = oracle;
         objectStore = tiered ? new SimObjectStore(world) : null;
-        tiers = tiered ? new TierOracle(world, objectStore) : null;
+        tiers = tiered ? new TierOracle(world, objectStore, oracle) : null;
         RandomGenerator random = world.newRandom();
         boolean prompt = random.nextBoolean();
         int leaseMs = random.nextBoolean() ? 0 : 100 << random.nextInt(5);
@@ -110,9 +112,6 @@ public final class SimCluster {
             broker.setObjectStore(objectStore);
             broker.letStepsTakeTime();
             broker.observe(() -> {
-                if (!observed) {
-                    return;
-                }
                 oracle.lookAfterEvent(broker);
                 if (tiered) {
                     tiers.look(broker);
@@ -195,10 +194,35 @@ public final class SimCluster {
         observer = observer.andThen(check);
     }
 
-    /** Switches off the oracles, for a scenario that gives up committed entries on purpose. */
-    public void stopObserving() {
-        observed = false;
-        metadata.stop();
+    public Oracle oracle() {
+        return oracle;
+    }
+
+    /** Returns a snapshot of a broker's volume, which holds what a power loss would leave now. */
+    public VolumeCopy snapshot(SimBroker broker) {
+        return new VolumeCopy(broker, broker.disk().snapshot(), oracle.checkpoint(broker));
+    }
+
+    /** Returns a copy of each broker's files as they are, synced or not. */
+    public List<VolumeCopy> copyVolumes() {
+        return brokers.stream()
+                .map(broker -> new VolumeCopy(broker, broker.disk().copy(), oracle.checkpoint(broker)))
+                .toList();
+    }
+
+    /** Rolls back the volumes of stopped brokers, and gives the oracles their new base. */
+    public void restore(List<VolumeCopy> copies) {
+        restore(copies, List.of());
+    }
+
+    /** The same for a restore that goes step by step; {@code earlier} are the volumes of its former steps. */
+    public void restore(List<VolumeCopy> copies, List<VolumeCopy> earlier) {
+        copies.forEach(copy -> copy.broker().disk().restore(copy.files()));
+        oracle.restored(checkpoints(copies), checkpoints(earlier));
+    }
+
+    private static List<Checkpoint> checkpoints(List<VolumeCopy> copies) {
+        return copies.stream().map(VolumeCopy::checkpoint).toList();
     }
 
     /** Null in a cluster without tiered storage. */

@@ -7,6 +7,7 @@ import io.flotilla.sim.workloads.transactions.Copier;
 import io.flotilla.sim.world.Excuse;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,9 @@ import java.util.stream.Collectors;
 /** Compares what the ledger's clients did with what a new {@code read_committed} consumer reads. Repeated work is a violation only after a restore to a cut, or for a finished job after a recovery without loss. */
 final class Audit {
     private static final long NEVER = Long.MAX_VALUE;
+
+    /** The offset of a record that no broker has acknowledged with one. It may lie beyond any survivor's end. */
+    private static final long UNKNOWN_OFFSET = Loss.EVERYTHING - 1;
 
     /** A transaction, or a record outside any. */
     private static final class Work {
@@ -33,6 +37,9 @@ final class Audit {
     /** By the name of the transaction, or the key of the record. */
     private final Map<String, Work> works = new LinkedHashMap<>();
 
+    /** By key. */
+    private final Map<String, Long> offsets = new HashMap<>();
+
     private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
 
     Audit(History history) {
@@ -47,6 +54,7 @@ final class Audit {
             } else if (event instanceof Event.TransactionCommitAnswered end && end.committed()) {
                 acknowledged(end.transaction(), at);
             } else if (event instanceof Event.SendAcknowledged sent) {
+                offsets.put(sent.key(), sent.offset());
                 acknowledged(sent.key(), at);
             } else if (event instanceof Event.SendKept sent) {
                 acknowledged(sent.key(), at);
@@ -71,7 +79,7 @@ final class Audit {
         List<String> found = new ArrayList<>();
         works.forEach((name, work) -> work.keys.forEach((partition, keys) -> {
             long kept = keys.stream().filter(read::containsKey).count();
-            boolean mayBeLost = loss.covers(work.begun, work.acknowledged);
+            boolean mayBeLost = mayBeLost(work, partition, loss);
             if (kept == 0 && work.acknowledged != NEVER) {
                 if (mayBeLost) {
                     excuses.add(Excuse.RECOVERY_LOSS);
@@ -93,20 +101,23 @@ final class Audit {
         Set<String> lostResults = loss.losesOutput() ? processedDuring(loss) : Set.of();
         Set<String> undecided = loss.losesOutput() ? unacknowledgedDuring(loss) : Set.of();
         read.forEach((key, partition) -> {
-            if (undecided.contains(key)) {
-                return; // The groups may have passed it as aborted, before the recovery gave up its marker.
-            }
+            List<String> skipped = new ArrayList<>();
             if (Ledger.ENTRIES.contains(partition) && !processed.contains(key)) {
                 if (lostResults.contains(key)) {
                     excuses.add(Excuse.LOST_OUTPUT);
                 } else {
-                    found.add("input " + key + " lacks its result");
+                    skipped.add("input " + key + " lacks its result");
                 }
             } else if (partition.equals(Ledger.RESULTS) && !consumed.worked.contains(key)) {
-                found.add("the queue has dropped job " + key);
+                skipped.add("the queue has dropped job " + key);
             }
             if (Ledger.ENTRIES.contains(partition) && !consumed.reported.contains(key)) {
-                found.add("the lagging group has skipped " + key);
+                skipped.add("the lagging group has skipped " + key);
+            }
+            if (!skipped.isEmpty() && undecided.contains(key)) {
+                excuses.add(Excuse.LOST_ABORT);
+            } else {
+                found.addAll(skipped);
             }
         });
         if (loss.equals(Loss.NONE)) {
@@ -140,17 +151,27 @@ final class Audit {
     /** Returns the inputs whose results were written by a transaction that the loss covers. */
     private Set<String> processedDuring(Loss loss) {
         return works.values().stream()
-                .filter(work -> loss.covers(work.begun, work.acknowledged))
+                .filter(work -> mayBeLost(work, Ledger.RESULTS, loss))
                 .flatMap(work -> work.keys.getOrDefault(Ledger.RESULTS, List.of()).stream())
                 .map(Copier::inputOf)
                 .collect(Collectors.toSet());
     }
 
+    /** Returns the keys of the unacknowledged transactions whose markers the loss covers. */
     private Set<String> unacknowledgedDuring(Loss loss) {
         return works.values().stream()
-                .filter(work -> work.acknowledged == NEVER && loss.covers(work.begun, NEVER))
-                .flatMap(work -> work.keys.values().stream().flatMap(List::stream))
+                .filter(work -> work.acknowledged == NEVER)
+                .flatMap(work -> work.keys.entrySet().stream().filter(keys -> mayBeLost(work, keys.getKey(), loss)))
+                .flatMap(keys -> keys.getValue().stream())
                 .collect(Collectors.toSet());
+    }
+
+    private boolean mayBeLost(Work work, Partition partition, Loss loss) {
+        long firstOffset = work.keys.getOrDefault(partition, List.of()).stream()
+                .mapToLong(key -> offsets.getOrDefault(key, UNKNOWN_OFFSET))
+                .min()
+                .orElse(UNKNOWN_OFFSET);
+        return loss.covers(partition, firstOffset, work.begun, work.acknowledged);
     }
 
     /** The excuses that {@link #violations} needed. */

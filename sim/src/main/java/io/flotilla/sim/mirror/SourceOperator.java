@@ -125,7 +125,7 @@ public final class SourceOperator {
         others.forEach(SimBroker::losePower);
         others.forEach(other -> other.disk().lose(MirrorPlan.FRAGILE + "-" + id.partition()));
         network.unblockAll();
-        site.oracle().exempt(id);
+        site.oracle().rebase(id, survivor.broker().replicas().get(id).log().committedIndex());
         force(id, survivor, () -> {
             others.forEach(SimBroker::start);
             tasks.remove(MirrorPlan.FRAGILE);

@@ -87,6 +87,7 @@ final class BackupOracle {
 
     private static final class Truth {
         final String name;
+        final PartitionId partition;
         final Origin origin;
         final boolean keyed;
         final String listPrefix;
@@ -100,6 +101,7 @@ final class BackupOracle {
 
         Truth(Replica replica, String clusterId) {
             name = replica.name();
+            partition = replica.id();
             origin = new Origin(clusterId, replica.id().topicId(), replica.id().partition());
             keyed = replica.config().compact();
             listPrefix = Generations.folder(origin);
@@ -109,12 +111,14 @@ final class BackupOracle {
 
     private final SimWorld world;
     private final SimObjectStore store;
-    private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
+    private final Oracle oracle;
+    private final Map<CommittedLog, Truth> truths = new LinkedHashMap<>();
     private final Set<UUID> deletedTopics = new HashSet<>();
 
-    BackupOracle(SimWorld world, SimObjectStore store) {
+    BackupOracle(SimWorld world, SimObjectStore store, Oracle oracle) {
         this.world = world;
         this.store = store;
+        this.oracle = oracle;
         store.afterPut(
                 key -> live().filter(truth -> key.startsWith(truth.listPrefix)).forEach(this::checkSave));
         store.beforeDelete(key -> {
@@ -127,7 +131,10 @@ final class BackupOracle {
     }
 
     private Stream<Truth> live() {
-        return truths.values().stream().filter(truth -> !deletedTopics.contains(truth.origin.topicId()));
+        return truths.entrySet().stream()
+                .filter(each -> oracle.isNewest(each.getValue().partition, each.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(truth -> !deletedTopics.contains(truth.origin.topicId()));
     }
 
     private static Stream<String> keys(Truth truth) {
@@ -144,11 +151,24 @@ final class BackupOracle {
                 || (replica.name().startsWith("__") && !BuiltInDeadLetterTopic.includes(replica.topic()))) {
             return;
         }
-        Truth truth = truths.computeIfAbsent(replica.id(), id -> new Truth(replica, clusterId));
+        Truth truth = truths.computeIfAbsent(oracle.historyOf(replica), _ -> begin(replica, clusterId));
         if (replica.isLeading() && replica.highWatermark() > truth.askedOffset) {
             truth.askedOffset = replica.highWatermark();
             read(replica, truth);
         }
+    }
+
+    /** After a recovery, the store still has the former history's backup. The leader may copy its list, but not continue it. */
+    private Truth begin(Replica replica, String clusterId) {
+        Truth truth = new Truth(replica, clusterId);
+        truth.saved = newestGeneration(truth);
+        return truth;
+    }
+
+    private Generation newestGeneration(Truth truth) {
+        return store.inspect(objects -> new Generations(objects, truth.origin).newest())
+                .map(newest -> newest.generation())
+                .orElse(Generation.EMPTY);
     }
 
     private static void read(Replica replica, Truth truth) {
@@ -172,9 +192,7 @@ final class BackupOracle {
     }
 
     private void checkSave(Truth truth) {
-        Generation saved = store.inspect(objects -> new Generations(objects, truth.origin).newest())
-                .orElseThrow()
-                .generation();
+        Generation saved = newestGeneration(truth);
         if (saved.equals(truth.saved)) {
             return;
         }
@@ -230,7 +248,7 @@ final class BackupOracle {
     /** Returns what a replica's backup still lacks at rest, or null. Takes the objects that it needs out of {@code orphans}. */
     @Nullable
     String unfinished(Replica replica, Set<String> orphans) {
-        Truth truth = truths.get(replica.id());
+        Truth truth = truths.get(oracle.historyOf(replica));
         if (truth == null
                 || BackupMode.of(replica.log().id().topic(), replica.config().tiering()) != BackupMode.COPIED) {
             return null;

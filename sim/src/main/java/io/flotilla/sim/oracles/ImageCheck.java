@@ -14,13 +14,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks that all metadata images at one offset are equal, whether a broker replayed the whole log or loaded a snapshot,
+ * Checks that all metadata images at one offset of one history are equal, whether a broker replayed the whole log or loaded a snapshot,
  * and that an image names every topic that differs from the broker's last one.
  */
 @NullMarked
 final class ImageCheck {
+    private record Position(CommittedLog history, long offset) {}
+
     private final SimWorld world;
-    private final Map<Long, MetadataImage> firstByOffset = new HashMap<>();
+    private final Map<Position, MetadataImage> firstByPosition = new HashMap<>();
     private final Map<Integer, MetadataImage> lastByBroker = new HashMap<>();
 
     ImageCheck(SimWorld world) {
@@ -29,7 +31,7 @@ final class ImageCheck {
 
     /** Takes the image that a broker has now. */
     @SuppressWarnings("ReferenceEquality") // Only skips an image that was checked.
-    void check(int broker, MetadataImage image) {
+    void check(int broker, MetadataImage image, CommittedLog history) {
         if (lastByBroker.get(broker) == image) {
             return;
         }
@@ -37,7 +39,7 @@ final class ImageCheck {
         if (last != null) {
             checkChanges(broker, last, image);
         }
-        MetadataImage first = firstByOffset.computeIfAbsent(image.offset(), offset -> image);
+        MetadataImage first = firstByPosition.computeIfAbsent(new Position(history, image.offset()), _ -> image);
         // By reflection, so that a new field is compared too.
         for (Field field : MetadataImage.class.getDeclaredFields()) {
             boolean isState = !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers());

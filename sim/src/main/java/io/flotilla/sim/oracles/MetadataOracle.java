@@ -48,7 +48,6 @@ public final class MetadataOracle {
     private final Oracle oracle;
     private final long maxLagMs;
     private Map<Claim, Doubt> doubts = new HashMap<>();
-    private boolean stopped;
     /** Those that ran at the last check. */
     private List<SimProcess> processes = List.of();
 
@@ -63,15 +62,8 @@ public final class MetadataOracle {
         this.oracle = oracle;
     }
 
-    public void stop() {
-        stopped = true;
-    }
-
     /** Checks now, and regularly from now on. */
     public void check() {
-        if (stopped) {
-            return;
-        }
         world.after(INTERVAL, this::check);
         Map<Claim, Doubt> before =
                 world.excuse(Excuse.ACTIVE_FAULT, isDisturbed() && !doubts.isEmpty()) ? Map.of() : doubts;
@@ -91,21 +83,22 @@ public final class MetadataOracle {
 
     private void check(int observer, TopicInfo topic, int partition, PartitionView view, Map<Claim, Doubt> before) {
         PartitionId id = new PartitionId(topic.id(), partition);
-        if (!view.hasLeader() || oracle.isExempt(id)) {
+        if (!view.hasLeader()) {
             return;
         }
         if (!oracle.hasLed(id, view.leader(), view.leaderEpoch())) {
             fail(observer, topic, partition, view, "that broker never led in that epoch");
         }
+        long committed = oracle.committed(id, view.leaderEpoch());
         if (!leads(view.leader(), id, view.leaderEpoch())
-                && isOverdue(new Claim(observer, id, view.leader(), true), before)) {
+                && isOverdue(new Claim(observer, id, view.leader(), true), committed, before)) {
             fail(observer, topic, partition, view, "that broker has long ceased to lead a majority");
         }
         for (int follower : view.inSync()) {
             Claim claim = new Claim(observer, id, follower, false);
             Doubt doubt = before.get(claim);
-            long needed = doubt == null ? oracle.committed(id) : doubt.committed();
-            if (follower != view.leader() && !holds(follower, id, needed) && isOverdue(claim, before)) {
+            long needed = doubt == null ? committed : doubt.committed();
+            if (follower != view.leader() && !holds(follower, id, needed) && isOverdue(claim, committed, before)) {
                 fail(
                         observer,
                         topic,
@@ -123,8 +116,8 @@ public final class MetadataOracle {
     }
 
     /** Notes that a claim is false now, and returns whether it has been for too long. */
-    private boolean isOverdue(Claim claim, Map<Claim, Doubt> before) {
-        Doubt doubt = before.getOrDefault(claim, new Doubt(world.now(), oracle.committed(claim.partition())));
+    private boolean isOverdue(Claim claim, long committed, Map<Claim, Doubt> before) {
+        Doubt doubt = before.getOrDefault(claim, new Doubt(world.now(), committed));
         doubts.put(claim, doubt);
         return world.now() - doubt.since() > (maxLagMs + TOLERANCE_MS) * SimWorld.MILLIS;
     }

@@ -11,13 +11,15 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.sim.oracles.PartitionTruth.Moment;
 import io.flotilla.sim.world.Excuse;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimProcess;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,15 +28,17 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Sees all replicas at once, and holds them against what Raft promises after every event: one leader per term, who has
  * everything that is committed; one term per committed index, which a majority has on disk; positions that never go back; nothing
  * fetched or acknowledged that is not committed. What bytes stand where is compared at the end.
+ *
+ * <p>A simulation that gives up committed entries says how many, with {@link #rebase} or {@link #restored}. The checks then go on in the
+ * new history ({@link PartitionTruth}).
  */
 public final class Oracle implements ClientOracle {
-    private static final int UNKNOWN = 0;
-
     /** A follower joins the in-sync replicas with what was committed a second before; clocks drift a little. */
     private static final long MAX_JOIN_LAG = 1_200 * SimWorld.MILLIS;
 
@@ -42,8 +46,8 @@ public final class Oracle implements ClientOracle {
     private static final long MAX_CLOCK_ERROR_MS = 3_600_000;
 
     private final SimWorld world;
-    private final Map<PartitionId, Truth> truths = new HashMap<>();
-    private final Map<String, Truth> newest = new HashMap<>();
+    private final Map<PartitionId, PartitionTruth> truths = new HashMap<>();
+    private final Map<String, PartitionTruth> newest = new HashMap<>();
     private final Map<Replica, Seen> seen = new HashMap<>();
     private final Map<SimBroker, List<Seen>> lastSeen = new HashMap<>();
     private final Map<Integer, SimBroker> machines = new HashMap<>();
@@ -58,63 +62,15 @@ public final class Oracle implements ClientOracle {
         this.promises = new PromiseOracle(world);
     }
 
-    /** What all replicas of a partition agree on. */
-    private static final class Truth {
-        final Map<Integer, SimProcess> leaders = new HashMap<>();
-        final Map<Integer, Integer> leaderIds = new HashMap<>();
-        /** By index, {@link #UNKNOWN} where the log began after it before anybody looked. */
-        int[] terms = new int[64];
-
-        /** In which term an index was committed, at the latest: that of the first replica that knew it. */
-        int[] committedIn = new int[64];
-        /** The last index that any replica knew to be committed. */
-        int committed;
-
-        long highWatermark;
-        long logStart;
-        long lastElection;
-        boolean startedFromSnapshot;
-        boolean exempt;
-
-        /** A replica knows an index to be committed; those before it are, too. */
-        void append(long index, int term, int inTerm) {
-            while (committed + 1 < index) {
-                append(UNKNOWN, inTerm);
-            }
-            append(term, inTerm);
-        }
-
-        private void append(int term, int inTerm) {
-            if (committed + 1 == terms.length) {
-                terms = Arrays.copyOf(terms, 2 * terms.length);
-                committedIn = Arrays.copyOf(committedIn, terms.length);
-            }
-            terms[++committed] = term;
-            committedIn[committed] = inTerm;
-        }
-
-        boolean contradicts(long index, int term) {
-            return terms[(int) index] != UNKNOWN && terms[(int) index] != term;
-        }
-
-        /**
-         * The last index that a leader must have: what was committed in its term or earlier (Raft 5.4). Votes that come late can make
-         * a leader of a term that is past already, when a later one has committed more.
-         */
-        int committedUpTo(int term) {
-            int index = committed;
-            while (index > 0 && committedIn[index] > term) {
-                index--;
-            }
-            return index;
-        }
-    }
-
     /** What a replica has shown in its present life. */
     private static final class Seen {
         final SimBroker machine;
         final Replica replica;
-        final Truth truth;
+        final PartitionTruth truth;
+
+        /** The history to which its committed entries belong. */
+        CommittedLog history;
+
         long committed;
         long highWatermark;
         long lastStable;
@@ -132,10 +88,11 @@ public final class Oracle implements ClientOracle {
         /** The configuration at the previous event. */
         Configuration configuration;
 
-        Seen(SimBroker machine, Replica replica, Truth truth) {
+        Seen(SimBroker machine, Replica replica, PartitionTruth truth) {
             this.machine = machine;
             this.replica = replica;
             this.truth = truth;
+            this.history = truth.newest();
         }
     }
 
@@ -155,7 +112,6 @@ public final class Oracle implements ClientOracle {
     private void look(SimBroker machine, Predicate<Replica> wanted) {
         Broker broker = machine.broker();
         if (broker != null) {
-            images.check(machine.id(), broker.image());
             // This runs after every event, and a broker mostly has the replicas that it had, in the same order.
             List<Seen> last = lastSeen.computeIfAbsent(machine, this::register);
             int position = 0;
@@ -170,6 +126,10 @@ public final class Oracle implements ClientOracle {
                 }
                 position++;
             }
+            Replica metadata = broker.replicas().metadata();
+            if (metadata != null && wanted.test(metadata)) {
+                images.check(machine.id(), broker.image(), historyOf(metadata));
+            }
         }
     }
 
@@ -181,13 +141,11 @@ public final class Oracle implements ClientOracle {
     private Seen seen(SimBroker machine, Replica replica) {
         Seen before = seen.get(replica);
         if (before == null) {
-            Truth truth = truths.computeIfAbsent(replica.id(), id -> new Truth());
+            PartitionTruth truth = truths.computeIfAbsent(replica.id(), id -> new PartitionTruth());
             newest.put(replica.name(), truth);
             before = new Seen(machine, replica, truth);
             seen.put(replica, before);
-            if (!truth.exempt) {
-                promises.opened(machine, replica);
-            }
+            promises.opened(machine, replica);
         }
         return before;
     }
@@ -202,32 +160,30 @@ public final class Oracle implements ClientOracle {
     }
 
     private void look(SimBroker machine, Replica replica, Seen before) {
-        if (before.truth.exempt) {
-            return;
-        }
         if (replica.isFailed()
                 && !world.excuse(Excuse.DISK_FAILURE, !machine.hasGoodDisk())
                 && !world.excuse(Excuse.READ_FAILURE, machine.explainsUnreadableEnd(replica.failure()))
+                && !world.excuse(Excuse.SUPERSEDED_METADATA, machine.explainsSupersededMetadata(replica.failure()))
                 && !world.excuse(Excuse.SHORTAGE_STOP, stopsOnFullDisk(machine, replica))) {
             world.fail(where(machine, replica) + " has stopped: " + replica.failure(), null);
         }
         if (replica.isRepairing() && machine.disk().isSound()) {
             world.fail(where(machine, replica) + " takes its files for damaged, which they are not", null);
         }
-        if (replica.log().committedIndex() != before.committed) {
-            committed(machine, replica, before);
-        }
         RaftCore core = replica.group().core();
         if (core.role() == Role.LEADER && core.term() != before.ledTerm && !replica.isFailed()) {
             before.ledTerm = core.term();
-            leads(machine, replica, before.truth);
+            leads(machine, replica, before);
+        }
+        if (replica.log().committedIndex() != before.committed) {
+            committed(machine, replica, before);
         }
         if (core.term() != before.term) {
             // One event can win a term and lose it. The first replica to hold an entry of that term has appended it
             // itself.
             int lastTerm = core.status().lastTerm();
-            if (before.term > 0 && lastTerm >= before.term) {
-                before.truth.leaderIds.putIfAbsent(lastTerm, machine.id());
+            if (before.term > 0 && lastTerm >= before.term && !before.truth.hasHadLeader(lastTerm)) {
+                before.truth.led(machine.id(), lastTerm);
             }
             before.term = core.term();
         }
@@ -242,7 +198,8 @@ public final class Oracle implements ClientOracle {
             world.fail(where(machine, replica) + ": the last stable offset is above the high watermark", null);
         }
         before.logStart = notBack(machine, replica, "log start", before.logStart, replica.logStartOffset());
-        before.truth.logStart = Math.max(before.truth.logStart, before.logStart);
+        before.history.logStart = Math.max(before.history.logStart, before.logStart);
+        before.history.lastStableOffset = Math.max(before.history.lastStableOffset, before.lastStable);
     }
 
     /** A follower that a leader adds to its in-sync replicas holds what was committed in earlier terms, and a moment ago. */
@@ -261,7 +218,7 @@ public final class Oracle implements ClientOracle {
         NodeSet joined = core.inSyncReplicas().minus(before.inSync).without(machine.id());
         before.inSync = core.inSyncReplicas();
         joined.forEach(node -> {
-            long needed = Math.max(before.committedEarlier, before.truth.committedUpTo(core.term() - 1));
+            long needed = Math.max(before.committedEarlier, before.history.committedUpTo(core.term() - 1));
             SimBroker other = machines.get(node);
             Replica follower = other == null || !other.isRunning()
                     ? null
@@ -298,7 +255,7 @@ public final class Oracle implements ClientOracle {
 
     private void committed(SimBroker machine, Replica replica, Seen before) {
         PartitionLog log = replica.log();
-        Truth truth = before.truth;
+        PartitionTruth truth = before.truth;
         long now = log.committedIndex();
         if (now < before.committed) {
             world.fail(
@@ -306,25 +263,29 @@ public final class Oracle implements ClientOracle {
                     null);
         }
         truth.startedFromSnapshot |= log.firstIndex() > before.committed + 1;
-        for (long index = Math.max(before.committed + 1, log.firstIndex()); index <= now; index++) {
-            int term = log.termAt(index);
-            if (index > truth.committed) {
-                truth.append(index, term, replica.group().core().term());
-            } else if (truth.contradicts(index, term)) {
-                world.fail(
-                        where(machine, replica) + ": index " + index + " is committed in term " + term
-                                + ", elsewhere in term " + truth.terms[(int) index],
-                        null);
-                break;
-            }
+        RaftCore core = replica.group().core();
+        if (core.term() != before.ledTerm) {
+            before.history = truth.historyOf(log, core.term(), before.history, before.committed);
         }
+        CommittedLog history = before.history;
+        long conflict = history.firstConflict(log, before.committed);
+        if (conflict > 0) {
+            world.fail(
+                    where(machine, replica) + ": index " + conflict + " is committed in term " + log.termAt(conflict)
+                            + ", elsewhere in term " + history.termAt(conflict),
+                    null);
+        }
+        history.extend(log, core.term());
+        history.highWatermark = Math.max(history.highWatermark, log.offsetAfter(now));
         before.committed = now;
-        if (replica.group().core().role() == Role.LEADER && !replica.isFailed()) {
-            checkDurable(machine, replica, now);
+        if (core.role() == Role.LEADER && !replica.isFailed()) {
+            truth.members = core.configuration();
+            if (before.term > 0) { // Otherwise it committed before the oracle began to watch.
+                checkDurable(machine, replica, now);
+            }
             checkClock(machine, replica);
             promises.committed(machine, replica, now);
         }
-        truth.highWatermark = Math.max(truth.highWatermark, log.offsetAfter(now));
     }
 
     /** Deletions and timestamps take effect by commits. The metadata log must commit before a broker can know its peers. */
@@ -346,9 +307,8 @@ public final class Oracle implements ClientOracle {
         Predicate<IntPredicate> decides =
                 agrees -> isDecided(core.configuration(), agrees) || isDecided(core.configurationAt(index), agrees);
         IntPredicate has = node -> has(intactReplica(node, leader.id()), index, term);
-        if (!decides.test(has)
-                && !world.excuse(
-                        Excuse.VANISHED_REPLICA, decides.test(has.or(node -> hasVanished(node, leader.id()))))) {
+        IntPredicate had = node -> hasVanishedWith(node, leader, index);
+        if (!decides.test(has) && !world.excuse(Excuse.VANISHED_REPLICA, decides.test(has.or(had)))) {
             world.fail(where(machine, leader) + " commits index " + index + ", which no majority has on disk", null);
         }
     }
@@ -374,10 +334,10 @@ public final class Oracle implements ClientOracle {
         return replica == null || replica.isFailed() || replica.group().core().isForgetful() ? null : replica;
     }
 
-    /** A replica on a restored volume learns of that from its peers, and only then meets a leader. */
-    private boolean hasVanished(int node, PartitionId partition) {
-        Replica replica = intactReplica(node, partition);
-        return replica == null || (machines.get(node).disk().mayBeOutdated() && replica.leaderId() == RaftCore.NO_NODE);
+    /** Whether a follower acknowledged an index to this leader, and has since ended or lost its state. */
+    private boolean hasVanishedWith(int node, Replica leader, long index) {
+        Replica follower = promises.whoAcknowledged(node, leader, index);
+        return follower != null && follower != intactReplica(node, leader.id());
     }
 
     private static boolean has(Replica replica, long index, int term) {
@@ -390,25 +350,25 @@ public final class Oracle implements ClientOracle {
                 && (index < log.firstIndex() || index <= log.lastIndex() && log.termAt(index) == term);
     }
 
-    private void leads(SimBroker machine, Replica replica, Truth truth) {
+    private void leads(SimBroker machine, Replica replica, Seen before) {
         PartitionLog log = replica.log();
+        PartitionTruth truth = before.truth;
         int term = replica.group().core().term();
-        world.note(where(machine, replica) + " leads in term " + term);
-        truth.leaderIds.put(term, machine.id());
+        String leads = where(machine, replica) + " leads in term " + term;
+        world.note(leads);
+        truth.led(machine.id(), term);
         truth.lastElection = world.now();
-        SimProcess other = truth.leaders.putIfAbsent(term, machine.process());
-        if (other != null && other != machine.process()) {
-            world.fail(
-                    where(machine, replica) + " leads in term " + term + ", as " + other.name() + " does or did", null);
+        SimProcess other = truth.rivalOf(machine.process(), term);
+        if (other != null) {
+            world.fail(leads + ", as " + other.name() + " does or did", null);
         }
-        long last = truth.committedUpTo(term);
-        if (log.lastIndex() < last
-                || last >= log.firstIndex() && last > 0 && truth.contradicts(last, log.termAt(last))) {
-            world.fail(
-                    where(machine, replica) + " leads in term " + term + " and lacks index " + last
-                            + ", which is committed",
-                    null);
+        long required = truth.requiredOf(term);
+        if (truth.heldBy(log, term) < required) {
+            world.fail(leads + " and lacks index " + required + ", which is committed", null);
         }
+        CommittedLog former = truth.historyIn(term);
+        before.history = truth.elect(log, term);
+        world.excuse(Excuse.RECOVERY_LOSS, former.sharedWith(log) < former.committedUpTo(term));
     }
 
     /** A consumer was sent a batch. */
@@ -436,7 +396,7 @@ public final class Oracle implements ClientOracle {
     private boolean isCommitted(Partition partition, long offset) {
         if (offset >= highWatermark(partition)) {
             // A broker stops listing a replica before it closes it, and the replica may commit in between.
-            Truth truth = newest.get(partition.toString());
+            PartitionTruth truth = newest.get(partition.toString());
             for (Seen before : seen.values()) {
                 if (before.truth == truth && before.replica.log().committedIndex() > before.committed) {
                     committed(before.machine, before.replica, before);
@@ -464,42 +424,89 @@ public final class Oracle implements ClientOracle {
     /** The first offset that no replica knows to be committed. */
     @Override
     public long highWatermark(Partition partition) {
-        Truth truth = newest.get(partition.toString());
-        return truth == null ? 0 : truth.highWatermark;
+        PartitionTruth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.newest().highWatermark;
+    }
+
+    /** The highest last stable offset that any replica has had. */
+    public long lastStableOffset(Partition partition) {
+        PartitionTruth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.newest().lastStableOffset;
     }
 
     /** The highest log start offset that any replica has had. */
     public long logStart(Partition partition) {
-        Truth truth = newest.get(partition.toString());
-        return truth == null ? 0 : truth.logStart;
+        PartitionTruth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.newest().logStart;
     }
 
     /** Whether any replica has started from a snapshot, without the entries before it. */
     @Override
     public boolean startedFromSnapshot(Partition partition) {
-        Truth truth = newest.get(partition.toString());
+        PartitionTruth truth = newest.get(partition.toString());
         return truth != null && truth.startedFromSnapshot;
     }
 
     /** When a replica last began to lead, in virtual nanoseconds. */
     public long lastElection(Partition partition) {
-        Truth truth = newest.get(partition.toString());
+        PartitionTruth truth = newest.get(partition.toString());
         return truth == null ? 0 : truth.lastElection;
     }
 
     /** The last index that any replica knows to be committed. */
     public long committed(Replica replica) {
-        return committed(replica.id());
+        return committed(replica.id(), Integer.MAX_VALUE);
     }
 
-    long committed(PartitionId partition) {
-        Truth truth = truths.get(partition);
-        return truth == null || truth.exempt ? 0 : truth.committed;
+    /** The same in the history to which a term belongs. */
+    long committed(PartitionId partition, int term) {
+        PartitionTruth truth = truths.get(partition);
+        return truth == null ? 0 : truth.historyIn(term).lastIndex();
     }
 
-    /** Stops checking a partition that is about to give up committed entries on purpose. */
-    public void exempt(PartitionId partition) {
-        truths.computeIfAbsent(partition, id -> new Truth()).exempt = world.excuse(Excuse.RECOVERY_LOSS, true);
+    /** Returns the history of a replica that this oracle has inspected. */
+    CommittedLog historyOf(Replica replica) {
+        return seen.get(replica).history;
+    }
+
+    /** Whether no recovery or restore has replaced a history. */
+    boolean isNewest(PartitionId partition, CommittedLog history) {
+        return truths.get(partition).newest() == history;
+    }
+
+    /** Lets the partition's next forced recovery give up the entries after the survivor's commit index. */
+    public void rebase(PartitionId partition, long survivorIndex) {
+        truths.computeIfAbsent(partition, id -> new PartitionTruth()).rebase(survivorIndex);
+    }
+
+    /** Returns what to pass to {@link #restored} for a copy of a broker's volume that is taken now. */
+    public Checkpoint checkpoint(SimBroker machine) {
+        Map<PartitionId, Moment> moments = new HashMap<>();
+        truths.forEach((partition, truth) -> moments.put(partition, truth.now()));
+        return new Checkpoint(machine.id(), world.happened(), moments, promises.of(machine));
+    }
+
+    /**
+     * Gives a new base to each partition that has a majority on these restored volumes. The other partitions must lose nothing.
+     *
+     * @param earlier the volumes that the same restore has returned before
+     */
+    public void restored(List<Checkpoint> returned, List<Checkpoint> earlier) {
+        List<Checkpoint> volumes =
+                Stream.concat(returned.stream(), earlier.stream()).toList();
+        Checkpoint oldest = Collections.min(volumes, Comparator.comparingLong(volume -> volume.event));
+        NodeSet brokers =
+                NodeSet.of(volumes.stream().mapToInt(volume -> volume.broker).toArray());
+        truths.forEach((partition, truth) -> {
+            if (truth.losesMajority(brokers, oldest.moment(partition))) {
+                long mostComplete = volumes.stream()
+                        .mapToLong(volume -> volume.committedOnVolume(partition))
+                        .max()
+                        .orElseThrow();
+                truth.restore(brokers, oldest.moment(partition), mostComplete);
+                returned.forEach(volume -> promises.restore(volume.broker, partition, volume.promised(partition)));
+            }
+        });
     }
 
     /** Call it before a standby of this cluster fails over. */
@@ -512,14 +519,9 @@ public final class Oracle implements ClientOracle {
         return mayBeClosed;
     }
 
-    boolean isExempt(PartitionId partition) {
-        Truth truth = truths.get(partition);
-        return truth != null && truth.exempt;
-    }
-
     /** Whether a broker has led a partition in a term. */
     boolean hasLed(PartitionId partition, int broker, int term) {
-        Truth truth = truths.get(partition);
-        return truth != null && truth.leaderIds.getOrDefault(term, RaftCore.NO_NODE) == broker;
+        PartitionTruth truth = truths.get(partition);
+        return truth != null && truth.hasLed(broker, term);
     }
 }

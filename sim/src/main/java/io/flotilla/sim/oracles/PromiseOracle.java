@@ -4,12 +4,15 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
+import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimWorld;
 import io.netty.buffer.ByteBuf;
@@ -27,7 +30,12 @@ final class PromiseOracle {
 
     private record Key(int broker, PartitionId partition) {}
 
-    private record Entry(long index, int term) {
+    /** The acknowledgements that one broker has sent to the leader of one term. */
+    private record Follower(int broker, PartitionId partition, int term) {}
+
+    private record Acknowledgement(Replica sender, long index) {}
+
+    record Entry(long index, int term) {
         static final Entry NONE = new Entry(0, 0);
 
         boolean isKeptBy(Replica replica) {
@@ -37,7 +45,7 @@ final class PromiseOracle {
     }
 
     /** @param candidate {@link RaftCore#NO_NODE} if the replica only acknowledged the term */
-    private record Vote(int term, int candidate) {
+    record Vote(int term, int candidate) {
         static final Vote NONE = new Vote(0, RaftCore.NO_NODE);
 
         boolean isKeptBy(Replica replica) {
@@ -46,6 +54,11 @@ final class PromiseOracle {
                     || (core.term() == term
                             && (candidate == RaftCore.NO_NODE || core.status().votedFor() == candidate));
         }
+    }
+
+    /** What a copy of a broker's volume must hold of one partition. */
+    record Promised(Entry entry, Vote vote, long incarnation) {
+        static final Promised NOTHING = new Promised(Entry.NONE, Vote.NONE, Configuration.FIRST_INCARNATION);
     }
 
     /** What one broker has promised for one partition. */
@@ -93,6 +106,10 @@ final class PromiseOracle {
 
     private final SimWorld world;
     private final Map<Key, Promises> promised = new HashMap<>();
+    private final Map<Follower, Acknowledgement> acknowledgements = new HashMap<>();
+
+    /** The promises on restored volumes, until their replicas open. */
+    private final Map<Key, Promised> restored = new HashMap<>();
 
     PromiseOracle(SimWorld world) {
         this.world = world;
@@ -101,13 +118,52 @@ final class PromiseOracle {
     /** Compares a replica that has just opened with its predecessors' promises, and records its own from now on. */
     void opened(SimBroker machine, Replica replica) {
         machine.process().observeFrames(frame -> sent(machine, frame));
-        Promises promises = promised.computeIfAbsent(new Key(machine.id(), replica.id()), key -> new Promises(replica));
-        if (promises.loss == null) {
+        Key key = new Key(machine.id(), replica.id());
+        Promises promises = promised.computeIfAbsent(key, _ -> new Promises(replica));
+        Promised onVolume = restored.remove(key);
+        if (onVolume != null) {
+            promises.entry = onVolume.entry();
+            promises.vote = onVolume.vote();
+            promises.incarnation = onVolume.incarnation();
+        } else if (promises.loss == null) {
             promises.dropReleased();
         }
         promises.replica = replica;
         // A log that predates a readmission abstains once a candidate or a leader names the later incarnation.
-        promises.loss = incarnation(machine, replica) == promises.incarnation ? promises.findLoss() : null;
+        boolean isBound = incarnation(machine, replica) == promises.incarnation && !recoversAlone(machine, promises);
+        promises.loss = isBound ? promises.findLoss() : null;
+    }
+
+    /** An only replica cannot abstain, so it starts a recovery's term. {@link Oracle} bounds what that may cost. */
+    private static boolean recoversAlone(SimBroker machine, Promises promises) {
+        RaftCore core = core(promises.replica);
+        return core.configuration().allVoters().equals(NodeSet.of(machine.id()))
+                && RecoveryTerms.isRecoveryBetween(promises.vote.term(), core.term());
+    }
+
+    /** Returns the promises that a broker's volume holds now. */
+    Map<PartitionId, Promised> of(SimBroker machine) {
+        Map<PartitionId, Promised> held = new HashMap<>();
+        promised.forEach((key, promises) -> {
+            if (key.broker() == machine.id() && promises.loss == null) {
+                promises.dropReleased();
+                held.put(key.partition(), new Promised(promises.entry, promises.vote, promises.incarnation));
+            }
+        });
+        return held;
+    }
+
+    /** Releases a stopped broker from the promises that its restored volume lacks. */
+    void restore(int broker, PartitionId partition, Promised onVolume) {
+        restored.put(new Key(broker, partition), onVolume);
+    }
+
+    /** Returns the broker's replica that has told this leader that it has an index on disk, or null. */
+    @Nullable
+    Replica whoAcknowledged(int broker, Replica leader, long index) {
+        Acknowledgement last = acknowledgements.get(
+                new Follower(broker, leader.id(), core(leader).term()));
+        return last != null && last.index() >= index ? last.sender() : null;
     }
 
     /** A replica must know of its loss before it first takes part. A peer's handshake may be what shows it. */
@@ -136,6 +192,12 @@ final class PromiseOracle {
             GroupHost.forEachMessage(frame, (group, message, payload) -> {
                 PartitionId id = new PartitionId(group.topicId(), group.partition());
                 Promises promises = promised.get(new Key(machine.id(), id));
+                if (promises != null && message instanceof AppendResponse response && counts(response)) {
+                    acknowledgements.merge(
+                            new Follower(machine.id(), id, message.term()),
+                            new Acknowledgement(promises.replica, response.durableIndex()),
+                            (last, next) -> next.index() > last.index() ? next : last);
+                }
                 // A message leaves at the end of the loop's turn, when a later term may have changed the log.
                 if (promises != null
                         && promises.replica == machine.broker().replicas().get(id)
@@ -148,13 +210,17 @@ final class PromiseOracle {
     }
 
     private static void sent(SimBroker machine, Promises promises, RaftMessage message) {
-        if (message instanceof AppendResponse response && response.success() && !response.forgetful()) {
+        if (message instanceof AppendResponse response && counts(response)) {
             acknowledge(machine, promises, response.durableIndex());
         } else if ((message instanceof VoteRequest request && !request.preVote())
                 || (message instanceof VoteResponse vote && vote.granted() && !vote.preVote())) {
             promises.vote =
                     new Vote(message.term(), core(promises.replica).status().votedFor());
         }
+    }
+
+    private static boolean counts(AppendResponse response) {
+        return response.success() && !response.forgetful();
     }
 
     private static void acknowledge(SimBroker machine, Promises promises, long index) {

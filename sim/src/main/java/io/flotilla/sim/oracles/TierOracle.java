@@ -34,18 +34,27 @@ import org.jspecify.annotations.Nullable;
 public final class TierOracle {
     private final SimWorld world;
     private final SimObjectStore store;
+    private final Oracle oracle;
     private final BackupOracle backups;
     private final UndoOracle undo;
     private final ErasureOracle erasure;
-    private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
+    private final Map<CommittedLog, Truth> truths = new LinkedHashMap<>();
+
+    /** By key, the event in which the store deleted an object. */
+    private final Map<String, Long> deletedAt = new HashMap<>();
 
     private long merges;
 
     /** The merged objects by folder since the cluster first came to rest; null before that. */
     private @Nullable Map<String, List<ObjectName>> lateMerges;
 
-    /** What any replica of a partition knows to be committed. */
+    /** What any replica knows to be committed in one history of a partition. */
     private static final class Truth {
+        final PartitionId partition;
+
+        /** The event in which a replica first showed this history. */
+        final long since;
+
         final Map<Long, Manifest> byIndex = new HashMap<>();
         /** Manifests are immutable, so each instance needs one comparison. */
         final Set<Manifest> compared = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -54,18 +63,24 @@ public final class TierOracle {
         long logStart;
         boolean topicDeleted;
 
+        Truth(PartitionId partition, long since) {
+            this.since = since;
+            this.partition = partition;
+        }
+
         List<RemoteObject> needed() {
             return topicDeleted ? List.of() : newest.from(logStart);
         }
     }
 
-    public TierOracle(SimWorld world, SimObjectStore store) {
+    public TierOracle(SimWorld world, SimObjectStore store, Oracle oracle) {
         this.world = world;
         this.store = store;
-        this.backups = new BackupOracle(world, store);
+        this.oracle = oracle;
+        this.backups = new BackupOracle(world, store, oracle);
         store.beforeDelete(this::checkDeletion);
         store.afterPut(this::notePut);
-        this.undo = new UndoOracle(world, store);
+        this.undo = new UndoOracle(world, store, oracle);
         this.erasure = new ErasureOracle(store);
     }
 
@@ -82,17 +97,19 @@ public final class TierOracle {
                 backups.look(replica, broker.image().clusterId());
             }
             if (replica.isTiered() && loop.equals(replica.loop())) {
-                look(machine, replica, truths.computeIfAbsent(replica.id(), id -> new Truth()));
+                look(machine, replica, oracle.historyOf(replica));
             }
         }
         if (!broker.image().remoteDeletions().isEmpty()) {
             undo.deleted(broker.image().remoteDeletions());
             backups.deleted(broker.image().remoteDeletions());
-            truths.forEach((id, truth) -> truth.topicDeleted |= broker.image().isDeleted(id.topicId()));
+            truths.values()
+                    .forEach(truth -> truth.topicDeleted |= broker.image().isDeleted(truth.partition.topicId()));
         }
     }
 
-    private void look(SimBroker machine, Replica replica, Truth truth) {
+    private void look(SimBroker machine, Replica replica, CommittedLog history) {
+        Truth truth = truths.computeIfAbsent(history, _ -> new Truth(replica.id(), world.happened()));
         PartitionLog log = replica.log();
         Manifest manifest = log.manifest();
         truth.logStart = Math.max(truth.logStart, log.logStartOffset());
@@ -106,7 +123,7 @@ public final class TierOracle {
             problem = "has " + manifest + ", but another replica had " + known;
         } else if (manifest.index() > truth.newest.index()) {
             truth.newest = manifest;
-            problem = problem != null ? problem : problemOf(truth);
+            problem = problem != null || !oracle.isNewest(replica.id(), history) ? problem : problemOf(truth);
         }
         if (problem != null) {
             world.fail(replica.name() + " on broker " + machine.id() + " " + problem, null);
@@ -156,7 +173,10 @@ public final class TierOracle {
             if (next < 0 ? object.baseOffset() > truth.logStart : object.baseOffset() != next) {
                 return "has a gap or an overlap before " + object.key();
             } else if (!store.objects().containsKey(object.key())
-                    && !world.excuse(Excuse.LOST_OBJECT, store.hasExpired(object.key()))) {
+                    && !world.excuse(Excuse.LOST_OBJECT, store.hasExpired(object.key()))
+                    && !world.excuse(
+                            Excuse.OUTDATED_MANIFEST,
+                            deletedAt.getOrDefault(object.key(), Long.MAX_VALUE) < truth.since)) {
                 return "names " + object.key() + ", which is not in the store";
             }
             next = object.endOffset();
@@ -167,16 +187,18 @@ public final class TierOracle {
     }
 
     private void checkDeletion(String key) {
+        deletedAt.put(key, world.happened());
         // Formatting every object's key would take much of a seed's time.
         ObjectName name =
                 ObjectName.parse(key.substring(key.lastIndexOf('/') + 1)).orElse(null);
-        for (Truth truth : truths.values()) {
-            if (truth.needed().stream()
-                    .anyMatch(
-                            object -> object.name().equals(name) && object.key().equals(key))) {
+        truths.forEach((history, truth) -> {
+            if (oracle.isNewest(truth.partition, history)
+                    && truth.needed().stream()
+                            .anyMatch(object ->
+                                    object.name().equals(name) && object.key().equals(key))) {
                 world.fail("object " + key + " is deleted, but the committed log start is " + truth.logStart, null);
             }
-        }
+        });
     }
 
     /** What is not as it should be in a cluster at rest, in words, or null. */

@@ -30,6 +30,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class UndoOracle {
     private static final class Truth {
+        final PartitionId partition;
         final Origin origin;
         final String listPrefix;
         /** Tiered objects that a manifest has named. */
@@ -41,21 +42,24 @@ final class UndoOracle {
         /** The shortest that a leader has had. */
         long delayMs = Long.MAX_VALUE;
 
-        Truth(Origin origin) {
-            this.origin = origin;
+        Truth(PartitionId partition, String clusterId) {
+            this.partition = partition;
+            this.origin = new Origin(clusterId, partition.topicId(), partition.partition());
             this.listPrefix = UndoList.folder(origin);
         }
     }
 
     private final SimWorld world;
     private final SimObjectStore store;
-    private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
+    private final Oracle oracle;
+    private final Map<CommittedLog, Truth> truths = new LinkedHashMap<>();
     private final Set<UUID> deletedTopics = new HashSet<>();
     private long maxClockLeadMs = Long.MIN_VALUE;
 
-    UndoOracle(SimWorld world, SimObjectStore store) {
+    UndoOracle(SimWorld world, SimObjectStore store, Oracle oracle) {
         this.world = world;
         this.store = store;
+        this.oracle = oracle;
         store.afterPut(
                 key -> live().filter(truth -> key.startsWith(truth.listPrefix)).forEach(this::readList));
         store.beforeDelete(key -> ObjectName.parse(key.substring(key.lastIndexOf('/') + 1))
@@ -63,7 +67,10 @@ final class UndoOracle {
     }
 
     private Stream<Truth> live() {
-        return truths.values().stream().filter(truth -> !deletedTopics.contains(truth.origin.topicId()));
+        return truths.entrySet().stream()
+                .filter(each -> oracle.isNewest(each.getValue().partition, each.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(truth -> !deletedTopics.contains(truth.origin.topicId()));
     }
 
     void deleted(Collection<UUID> topicIds) {
@@ -77,8 +84,8 @@ final class UndoOracle {
             return;
         }
         MetadataImage image = machine.broker().image();
-        Truth truth = truths.computeIfAbsent(
-                replica.id(), id -> new Truth(new Origin(image.clusterId(), id.topicId(), id.partition())));
+        Truth truth =
+                truths.computeIfAbsent(oracle.historyOf(replica), _ -> new Truth(replica.id(), image.clusterId()));
         truth.delayMs = Math.min(truth.delayMs, replica.config().tiering().deleteDelayMs());
         Manifest manifest = replica.log().manifest();
         if (manifest.index() > truth.manifestIndex) {

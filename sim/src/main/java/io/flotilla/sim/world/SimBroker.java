@@ -159,6 +159,12 @@ public final class SimBroker {
         return (disk.hasHadBadSectors() || hasFailedToRead()) && failure.contains(UNREADABLE_END);
     }
 
+    /** Whether a replica's failure asks for a restart to replace superseded metadata, in a scenario that supersedes it. */
+    public boolean explainsSupersededMetadata(String failure) {
+        return StopReason.of(failure) == StopReason.SUPERSEDED_METADATA
+                && expectedStops.contains(StopReason.SUPERSEDED_METADATA);
+    }
+
     /** Runs on a disk that it takes for broken, which only a restart changes. */
     public boolean hasFailedDisk() {
         if (broker == null) {
@@ -252,7 +258,12 @@ public final class SimBroker {
         started.jump(clockErrorMs);
         started.setUsualDiskDelay(diskDelay);
         started.suspendTasksIf(disk::syncsTakeTime);
-        started.observe(observer);
+        started.observe(() -> {
+            if (broker != null) {
+                variant.extraStep().accept(broker);
+            }
+            observer.run();
+        });
         if (stepsTakeTime) {
             started.letStepsTakeTime();
         }

@@ -372,9 +372,9 @@ public final class SimDisk {
         heal();
     }
 
-    /** Whether it has ever been replaced, restored or damaged, and so may hold an older state than its peers have seen. */
+    /** Whether it has ever been replaced, restored or damaged, or has failed a write, and so may hold an older state than its peers have seen. */
     public boolean mayBeOutdated() {
-        return wasRestored || replacements > 0 || !isSound();
+        return wasRestored || replacements > 0 || failures > 0 || damages > 0;
     }
 
     /** The log directories on it. */

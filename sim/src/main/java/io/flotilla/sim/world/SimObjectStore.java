@@ -44,6 +44,7 @@ public final class SimObjectStore implements ObjectStore {
     private Consumer<String> beforeGet = key -> {};
     private long delayNanos = USUAL_DELAY;
     private double failureRate;
+    private boolean inspecting;
     private boolean refusesDeletes;
     private Predicate<String> refusedPuts = key -> false;
     private int lateChanges;
@@ -101,12 +102,14 @@ public final class SimObjectStore implements ObjectStore {
         afterPut = afterPut.andThen(check);
     }
 
-    /** Runs a check whose calls do not fail. */
+    /** Runs a check whose calls do not fail, and that can read archived objects. */
     public <T> T inspect(StoreCalls.Call<T> check) {
         double rate = failureRate;
         boolean credentialsExpired = bucket.hasExpiredCredentials();
+        boolean wasInspecting = inspecting;
         failureRate = 0;
         bucket.expireCredentials(false);
+        inspecting = true;
         try {
             return check.run(this);
         } catch (IOException e) {
@@ -114,6 +117,7 @@ public final class SimObjectStore implements ObjectStore {
         } finally {
             failureRate = rate;
             bucket.expireCredentials(credentialsExpired);
+            inspecting = wasInspecting;
         }
     }
 
@@ -181,7 +185,9 @@ public final class SimObjectStore implements ObjectStore {
         if (bytes == null) {
             throw new ObjectStoreException(Kind.NOT_FOUND, key + " does not exist");
         }
-        bucket.onRead(key);
+        if (!inspecting) {
+            bucket.onRead(key);
+        }
         int from = (int) Math.min(position, bytes.length);
         return ByteBuffer.wrap(bytes.clone(), from, Math.min(length, bytes.length - from))
                 .slice();

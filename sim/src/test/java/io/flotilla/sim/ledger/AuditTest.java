@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
+import io.flotilla.sim.world.Excuse;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -95,6 +96,39 @@ class AuditTest {
         history.add(new Event.SendKept("clerk", Ledger.NOTES, "note"));
         read.clear();
         assertThat(violations(new Loss(0, 3))).containsExactly("notes-0 lacks note, which was acknowledged");
+    }
+
+    @Test
+    void aLossExcusesOnlyWhatTheSurvivorLacked() {
+        history.add(new Event.SendInvoked("clerk", Ledger.NOTES, "note"));
+        history.add(new Event.SendAcknowledged("clerk", Ledger.NOTES, "note", 7));
+        assertThat(violations(Loss.ofFailover(Map.of(Ledger.NOTES, 7L), 9))).isEmpty();
+        assertThat(violations(Loss.ofFailover(Map.of(Ledger.NOTES, 8L), 9)))
+                .containsExactly("notes-0 lacks note, which was acknowledged");
+    }
+
+    @Test
+    void anIntactPartitionSplitsNoTransactionAndLosesNoResult() {
+        read.remove("credit");
+        read.remove("p<debit");
+        history.add(new Event.Enlisted("p", Ledger.RESULTS, "p<debit"));
+        assertThat(violations(Loss.ofForcedRecovery(Map.of(), 9))).isEmpty();
+        Map<Partition, Long> intact = Map.of(INPUT, Loss.EVERYTHING, Ledger.RESULTS, Loss.EVERYTHING);
+        assertThat(violations(Loss.ofForcedRecovery(intact, 9)))
+                .containsExactly("entries-0 shows half of t", "input debit lacks its result");
+    }
+
+    @Test
+    void groupsMaySkipAnUnacknowledgedTransactionOnlyIfItsMarkerMayBeLost() {
+        history.add(new Event.Enlisted("u", INPUT, "undecided"));
+        history.add(new Event.SendAcknowledged("teller", INPUT, "undecided", 5));
+        read.put("undecided", INPUT);
+        Audit audit = new Audit(history);
+        assertThat(audit.violations(read, consumed, Loss.ofForcedRecovery(Map.of(INPUT, 5L), 9)))
+                .isEmpty();
+        assertThat(audit.excuses()).containsExactly(Excuse.LOST_ABORT);
+        assertThat(violations(Loss.ofForcedRecovery(Map.of(INPUT, 6L), 9)))
+                .containsExactly("input undecided lacks its result", "the lagging group has skipped undecided");
     }
 
     private List<String> violations(Loss loss) {

@@ -305,7 +305,6 @@ class TieredStorageTest {
         tier.cluster.run(3_000);
         tier.cluster.network.unblockAll();
         tier.cluster.run(1_000);
-        tier.cluster.brokers.stopObserving();
         recover(tier, 5);
         move(tier, List.of(5, 6));
 
@@ -324,6 +323,7 @@ class TieredStorageTest {
 
     private static void recover(TierCluster tier, int broker) {
         Replica survivor = tier.replica(broker);
+        tier.cluster.brokers.oracle().rebase(survivor.id(), survivor.log().committedIndex());
         ForceReplicaRequest recovery = ForceReplicaRequest.builder()
                 .topicId(survivor.id().topicId())
                 .term(survivor.term())
