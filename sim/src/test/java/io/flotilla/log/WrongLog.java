@@ -3,6 +3,8 @@ package io.flotilla.log;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.verdict.LossEvidence;
+import io.flotilla.log.verdict.VoteVerdict;
 
 /** The log with one rule broken each, for the simulator to catch. In this package because only it can break them. */
 public final class WrongLog {
@@ -12,6 +14,13 @@ public final class WrongLog {
         @Override
         long forgetSequencesFrom(long cutIndex) {
             return Long.MAX_VALUE;
+        }
+    };
+
+    public static final LogRules ROLLED_BACK_REPLICA_VOTES = new LogRules() {
+        @Override
+        public VoteVerdict judge(LossEvidence evidence) {
+            return evidence == LossEvidence.ROLLED_BACK_DIRECTORY ? VoteVerdict.KEEP : super.judge(evidence);
         }
     };
 

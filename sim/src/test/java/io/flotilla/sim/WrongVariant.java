@@ -1,5 +1,6 @@
 package io.flotilla.sim;
 
+import io.flotilla.broker.Broker;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.broker.replica.WrongServing;
@@ -9,16 +10,20 @@ import io.flotilla.log.WrongLog;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.raft.core.SafetyRules;
 import io.flotilla.raft.core.WrongRaft;
+import io.flotilla.sim.FailoverSimulation.Switch;
+import io.flotilla.sim.LedgerSimulation.Incident;
 import io.flotilla.sim.world.Variant;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Brokers with one thing wrong each. The simulator is as good as those it catches. */
 public enum WrongVariant {
     LEADER_COUNTS_ITSELF_BEFORE_DURABLE(WrongRaft.LEADER_COUNTS_ITSELF_BEFORE_DURABLE),
+    DEAD_FOLLOWER_COUNTED(WrongRaft.DEAD_FOLLOWER_COUNTED),
     FOLLOWER_ACKNOWLEDGES_BEFORE_DURABLE(WrongRaft.FOLLOWER_ACKNOWLEDGES_BEFORE_DURABLE),
     FOLLOWER_ACKNOWLEDGES_WHAT_IT_DID_NOT_VERIFY(WrongRaft.FOLLOWER_ACKNOWLEDGES_WHAT_IT_DID_NOT_VERIFY),
     OLD_TERM_COMMITTED_BY_COUNTING(WrongRaft.OLD_TERM_COMMITTED_BY_COUNTING),
@@ -38,6 +43,8 @@ public enum WrongVariant {
     TOMBSTONES_DROPPED_BEFORE_ALL_HAVE_THEM(WrongLog.TOMBSTONES_DROPPED_BEFORE_ALL_HAVE_THEM),
     BACKUP_MISSES_A_TOMBSTONE(WrongLog.BACKUP_MISSES_A_TOMBSTONE),
     STALE_LOG_REJOINS(WrongLog.STALE_LOG_REJOINS),
+    ROLLED_BACK_REPLICA_VOTES(WrongLog.ROLLED_BACK_REPLICA_VOTES),
+    FAILOVER_DROPS_A_BATCH(WrongFailover::dropABatch),
     LOG_NOT_SYNCED(path -> path.toString().endsWith(".log"), true, true),
     VOTES_NOT_SYNCED(path -> path.endsWith("hard-state.journal"), true, true),
     DIRECTORIES_NOT_SYNCED(path -> false, false, true),
@@ -64,6 +71,9 @@ public enum WrongVariant {
     MARKER_COMPACTED_TOO_EARLY(WrongLog.MARKER_COMPACTED_TOO_EARLY);
 
     private static final Set<WrongVariant> SHOW_SOON = EnumSet.of(
+            DEAD_FOLLOWER_COUNTED,
+            ROLLED_BACK_REPLICA_VOTES,
+            FAILOVER_DROPS_A_BATCH,
             FOLLOWER_ACKNOWLEDGES_WHAT_IT_DID_NOT_VERIFY,
             FOLLOWER_COMMITS_WHAT_IT_DID_NOT_VERIFY,
             VOTE_FOR_SHORTER_LOGS,
@@ -92,12 +102,26 @@ public enum WrongVariant {
         return WorkloadMix.isSlow(seed) || (this != UNBOUNDED_FLUSH_ROUND && this != UNBOUNDED_FOLLOWER);
     }
 
+    /** Plays a seed of the simulation in which this variant can show. */
+    SimResult play(long seed, Variant brokers) {
+        SimOptions options = Seeds.options(seed);
+        return switch (this) {
+            case FAILOVER_DROPS_A_BATCH ->
+                FailoverSimulation.run(options, brokers, FailoverPlan.draw(seed), Switch.FAILOVER);
+            case ROLLED_BACK_REPLICA_VOTES -> LedgerSimulation.run(options, brokers, Incident.RESTORED_MINORITY);
+            default -> Simulation.run(options, brokers);
+        };
+    }
+
     /** A part of the message with which a seed must fail; empty if any failure counts. */
     public String finding() {
         return switch (this) {
             case UNBOUNDED_FLUSH_ROUND -> "for a working disk";
             case UNBOUNDED_FOLLOWER -> "unwritten bytes";
             case LAGGING_FOLLOWER_KEEPS_CONSUMERS -> "trails its healthy leader";
+            case DEAD_FOLLOWER_COUNTED -> "which no majority has on disk";
+            case ROLLED_BACK_REPLICA_VOTES -> "reopens as a full voter";
+            case FAILOVER_DROPS_A_BATCH -> "which was acknowledged";
             default -> "";
         };
     }
@@ -120,6 +144,10 @@ public enum WrongVariant {
 
     WrongVariant(Rules rules, UnaryOperator<FileSystem> disk) {
         variant = new Variant(rules, disk, Variant.SAFE_DRIFT);
+    }
+
+    WrongVariant(Consumer<Broker> extraStep) {
+        variant = new Variant(Rules.ALL, UnaryOperator.identity(), Variant.SAFE_DRIFT, false, extraStep);
     }
 
     WrongVariant(double mostDrift) {

@@ -8,6 +8,7 @@ import io.flotilla.sim.objectstore.TierScenario;
 import io.flotilla.sim.txn.TransactionScenario;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer;
 import io.flotilla.sim.world.SimulationFailure;
+import io.flotilla.sim.world.Variant;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Set;
@@ -63,11 +64,12 @@ public class WrongVariantsTest {
         SimResult caught = LongStream.concat(LongStream.of(stored), LongStream.range(FIRST, FIRST + MOST_SEEDS))
                 .distinct()
                 .filter(wrong::canShowIn)
-                .mapToObj(seed -> Simulation.run(Seeds.options(seed), wrong.variant))
+                .mapToObj(seed -> wrong.play(seed, wrong.variant))
                 .filter(result ->
                         !result.passed() && result.failure().getMessage().contains(wrong.finding()))
                 // What a right broker does not pass either has caught nothing.
-                .filter(result -> Simulation.run(result.options()).passed())
+                .filter(result ->
+                        wrong.play(result.options().seed(), Variant.RIGHT).passed())
                 .findFirst()
                 .orElse(null);
 

@@ -466,7 +466,9 @@ final class Replication {
             return ownMatch();
         }
         Progress peer = find(node);
-        return peer == null || !replica.rules.counts(peer.isForgetful()) ? 0 : peer.matchIndex();
+        return peer == null || !replica.rules.counts(peer.isForgetful())
+                ? 0
+                : replica.rules.peerMatch(peer.matchIndex(), peer.isUp(), log.durableIndex());
     }
 
     /** See {@link RaftCore#mostCaughtUpVoter}. */

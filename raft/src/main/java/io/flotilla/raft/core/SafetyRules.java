@@ -19,6 +19,11 @@ public class SafetyRules {
         return durableIndex;
     }
 
+    /** What a leader counts for a follower: what that has acknowledged, whether it is up or not (Raft 5.3). */
+    long peerMatch(long acknowledgedIndex, boolean up, long leadersDurableIndex) {
+        return acknowledgedIndex;
+    }
+
     /** A leader commits by counting only entries of its own term; earlier ones follow with them (Raft 5.4.2). */
     boolean mayCommit(int entryTerm, int term) {
         return entryTerm == term;

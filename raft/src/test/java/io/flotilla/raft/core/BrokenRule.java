@@ -11,6 +11,12 @@ enum BrokenRule {
             return lastIndex;
         }
     }),
+    DEAD_FOLLOWER_COUNTED("dead-follower.txt", new SafetyRules() {
+        @Override
+        long peerMatch(long acknowledgedIndex, boolean up, long leadersDurableIndex) {
+            return up ? acknowledgedIndex : leadersDurableIndex;
+        }
+    }),
     FOLLOWER_ACKNOWLEDGES_BEFORE_DURABLE("durable-before-counted.txt", new SafetyRules() {
         @Override
         long followerMatch(long durableIndex, long verifiedIndex) {

@@ -18,6 +18,13 @@ public final class WrongRaft {
         }
     };
 
+    public static final SafetyRules DEAD_FOLLOWER_COUNTED = new SafetyRules() {
+        @Override
+        long peerMatch(long acknowledgedIndex, boolean up, long leadersDurableIndex) {
+            return up ? acknowledgedIndex : leadersDurableIndex;
+        }
+    };
+
     public static final SafetyRules FOLLOWER_ACKNOWLEDGES_BEFORE_DURABLE = new SafetyRules() {
         @Override
         long followerMatch(long durableIndex, long verifiedIndex) {
