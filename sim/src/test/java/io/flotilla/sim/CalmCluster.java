@@ -88,7 +88,7 @@ public final class CalmCluster {
     }
 
     /** Checks the running brokers from now on, as a simulation does. */
-    public void watch() {
+    public Oracle watch() {
         Oracle oracle = new Oracle(world);
         for (SimBroker broker : brokers) {
             Runnable check = () -> oracle.look(broker);
@@ -97,6 +97,7 @@ public final class CalmCluster {
             oracle.look(broker);
         }
         new MetadataOracle(world, network, brokers, oracle, MetadataOracle.MAX_LAG_MS).check();
+        return oracle;
     }
 
     /** Starts brokers 1 to {@code size}, and waits until they are ready. */
