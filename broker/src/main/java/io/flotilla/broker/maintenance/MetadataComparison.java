@@ -91,7 +91,7 @@ public final class MetadataComparison {
         if (differsFrom != leader) {
             LOG.error(
                     "The cluster metadata of this broker differs from that of broker {}; see"
-                            + " docs/operate/recovery.md#the-cluster-metadata-differs",
+                            + " docs/operate/troubleshooting.md#the-cluster-metadata-differs",
                     leader);
         }
         differsFrom = leader;

@@ -45,6 +45,7 @@ class WorkRatchetTest {
         cluster.start(3);
         create("t", partitions);
         cluster.runUntil(() -> led() == partitions);
+        cluster.run(3_000); // The brokers compare the new metadata once.
         produce(partitions);
         long handOversBefore = sum(SimProcess::handOvers);
         long wakeUpsBefore = sum(SimProcess::wakeUps);

@@ -171,11 +171,14 @@ class VoterRunbooksTest extends CommandFixture {
         awaitHealth(1, 0, "1 partition");
         stop(2, 3, 1);
         disks.keySet().removeAll(List.of(2, 3));
+        found(2, 3);
+        stop(2, 3);
+        nameVoters(1, 2, 3);
         startReady(2, 3);
         start(1);
 
         String split = "brokers 2 and 3 to cluster " + brokers.get(2).image().clusterId();
-        awaitHealth(2, 4, "broker 1 to cluster", split);
+        awaitHealth(2, 3, "broker 1 to cluster", split);
         awaitHealth(1, 4, "broker 1 to cluster", split, "1 of 3 brokers up");
         assertThat(run(2, "partition recover --all")).isOne();
         assertThat(out()).contains(split).doesNotContain("nothing to recover");
@@ -191,12 +194,16 @@ class VoterRunbooksTest extends CommandFixture {
     }
 
     private void found(int... voters) throws StartException {
+        nameVoters(voters);
+        startReady(voters);
+    }
+
+    private void nameVoters(int... voters) {
         properties.put(
                 "controller.quorum.voters",
                 IntStream.of(voters)
                         .mapToObj(id -> id + "@" + addresses.get(id))
                         .collect(Collectors.joining(",")));
-        startReady(voters);
     }
 
     private void startReady(int... ids) throws StartException {

@@ -51,7 +51,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "To undo a restore, put all original volumes back. `flotilla partition recover --all` shows both histories; see docs/operate/undo-restore.md."),
         METADATA_DIFFERS(
                 Severity.WARNING,
-                "These brokers may have different topics, settings and ACLs; see docs/operate/recovery.md#the-cluster-metadata-differs."),
+                "These brokers may have different topics, settings and ACLs; see docs/operate/troubleshooting.md#the-cluster-metadata-differs."),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
         DISK_MOVE_FAILING(
