@@ -1,5 +1,6 @@
 package io.flotilla.check;
 
+import io.flotilla.check.Event.GrowthInvoked;
 import io.flotilla.check.Event.Healed;
 import io.flotilla.check.Event.OfPartition;
 import io.flotilla.check.Event.TopicDeleted;
@@ -45,10 +46,13 @@ public final class Checker {
 
     private static Iterable<Facts> arrange(List<Entry> entries) {
         Map<String, Long> deletedAt = new HashMap<>();
+        Map<Partition, Long> addedAt = new HashMap<>();
         long healedAt = Long.MAX_VALUE;
         for (Entry entry : entries) {
             if (entry.event() instanceof TopicDeleted deleted) {
                 deletedAt.putIfAbsent(deleted.topic(), entry.number());
+            } else if (entry.event() instanceof GrowthInvoked growth) {
+                addedAt.putIfAbsent(growth.added(), entry.number());
             } else if (entry.event() instanceof Healed) {
                 healedAt = entry.number();
             }
@@ -58,10 +62,11 @@ public final class Checker {
         for (Entry entry : entries) {
             if (entry.event() instanceof OfPartition event) {
                 Partition partition = event.partition();
+                long added = addedAt.getOrDefault(partition, Long.MAX_VALUE);
                 long deleted = deletedAt.getOrDefault(partition.topic(), Long.MAX_VALUE);
                 long healed = healedAt;
                 byPartition
-                        .computeIfAbsent(partition, name -> new Facts(name, deleted, healed, transactions))
+                        .computeIfAbsent(partition, name -> new Facts(name, added, deleted, healed, transactions))
                         .add(entry);
             }
         }

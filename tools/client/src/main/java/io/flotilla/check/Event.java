@@ -112,6 +112,9 @@ public sealed interface Event {
     /** Somebody asked to delete a topic: from here on, nothing is owed about it. */
     record TopicDeleted(String topic) implements Event {}
 
+    /** Somebody is about to ask that a topic grow by this partition, which may then come to exist at any later time. */
+    record GrowthInvoked(Partition added) implements Event {}
+
     /** A member of a group was given a partition, in this generation of the group. */
     record Assigned(String group, Partition partition, int generation, String member) implements OfPartition {}
 

@@ -63,6 +63,7 @@ final class Facts {
     /** The offset after the last acknowledged record. */
     final RunningMax acknowledgedEnd = new RunningMax();
 
+    private final long addedAt;
     private final long deletedAt;
     private final long healedAt;
     /** Up to where records were allowed to be deleted. */
@@ -78,12 +79,14 @@ final class Facts {
     record Newest(long offset, String key, boolean tombstone) {}
 
     /**
+     * @param addedAt the number of the first event that asks to add the partition to its topic, or {@code Long.MAX_VALUE}
      * @param deletedAt the number of the event that deletes the topic, or {@code Long.MAX_VALUE}
      * @param healedAt the number of the event that ends all faults, or {@code Long.MAX_VALUE}
      */
-    Facts(Partition partition, long deletedAt, long healedAt, Transactions transactions) {
+    Facts(Partition partition, long addedAt, long deletedAt, long healedAt, Transactions transactions) {
         this.transactions = transactions;
         this.partition = partition;
+        this.addedAt = addedAt;
         this.deletedAt = deletedAt;
         this.healedAt = healedAt;
     }
@@ -142,6 +145,11 @@ final class Facts {
     /** Whether the topic was still to be there when an event was added. */
     boolean existsAt(Entry entry) {
         return entry.number() < deletedAt;
+    }
+
+    /** Whether somebody had asked to add the partition to its topic before this event. */
+    boolean wasAddedBefore(Entry entry) {
+        return addedAt < entry.number();
     }
 
     boolean hasHealed() {

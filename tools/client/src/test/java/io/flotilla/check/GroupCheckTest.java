@@ -6,6 +6,7 @@ import io.flotilla.check.Event.Assigned;
 import io.flotilla.check.Event.CommitAcknowledged;
 import io.flotilla.check.Event.CommitFetched;
 import io.flotilla.check.Event.CommitInvoked;
+import io.flotilla.check.Event.GrowthInvoked;
 import io.flotilla.check.Violation.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,5 +59,41 @@ class GroupCheckTest extends HistoryFixture {
     void findsAGroupOffsetThatNobodyCommitted() {
         add(new CommitInvoked("g", P, 3), new CommitFetched("g", P, 4, history.mark()));
         only(Kind.GROUP_OFFSET_INVENTED);
+    }
+
+    @Test
+    void findsAStartInAPartitionThatWasNotAdded() {
+        add(new GrowthInvoked(new Partition(P.topic(), P.number() + 1)));
+        add(new GrowthInvoked(new Partition("other", P.number())));
+        add(new CommitFetched("g", P, 0, history.mark()));
+        only(Kind.GROUP_OFFSET_INVENTED);
+    }
+
+    @Test
+    void findsAStartBeforeTheGrowth() {
+        add(new CommitFetched("g", P, 0, history.mark()), new GrowthInvoked(P));
+        only(Kind.GROUP_OFFSET_INVENTED);
+    }
+
+    @Test
+    void anAddedPartitionStartsAtZeroAndNowhereElse() {
+        add(new GrowthInvoked(P), new CommitFetched("g", P, 0, history.mark()), new GrowthInvoked(P));
+        assertThat(Checker.check(history)).isEmpty();
+        add(new CommitFetched("g", P, 1, history.mark()));
+        only(Kind.GROUP_OFFSET_INVENTED);
+    }
+
+    @Test
+    void findsAStartThatReplacesACommit() {
+        add(new GrowthInvoked(P), new CommitInvoked("g", P, 3), new CommitAcknowledged("g", P, 3, history.mark()));
+        add(new CommitFetched("g", P, 0, history.mark()));
+        only(Kind.GROUP_OFFSET_WENT_BACK);
+    }
+
+    @Test
+    void aGroupMayHaveNoOffsetOrCommitZero() {
+        add(new CommitFetched("g", P, -1, history.mark()));
+        add(new CommitInvoked("g", P, 0), new CommitFetched("g", P, 0, history.mark()));
+        assertThat(Checker.check(history)).isEmpty();
     }
 }
