@@ -129,30 +129,43 @@ public record MetadataSize(TreePMap<Kind, Long> byKind) {
     }
 
     /** Returns the size after a record that the state has not applied yet, without {@link Kind#UPKEEP}. */
-    MetadataSize after(MetadataState state, Message message) {
-        return switch (message) {
-            case ClusterConfigRecord config -> {
-                ConfigResource resource = new ConfigResource(config.resourceType(), config.resourceName());
-                String before = state.configs(resource).get(config.name());
-                yield plus(
-                        Kind.ofSettings(resource.type()),
-                        ofSetting(resource, config.name(), config.value())
-                                - ofSetting(resource, config.name(), before));
+    MetadataSize after(MetadataState state, RecordType type, Message message) {
+        return switch (type) {
+            case CONFIG -> with(state, (ClusterConfigRecord) message);
+            case ACL -> plus(Kind.ACLS, growth(state, (ClusterAclRecord) message));
+            case QUOTA -> plus(Kind.QUOTAS, growth(state, (ClusterQuotaRecord) message));
+            case SCRAM_CREDENTIAL -> plus(Kind.USERS, growth(state, (ClusterScramCredentialRecord) message));
+            case SCRAM_REMOVAL -> {
+                var removal = (ClusterScramRemovalRecord) message;
+                yield plus(Kind.USERS, -ofCredential(state, removal.name(), removal.mechanism()));
             }
-            case ClusterAclRecord acl -> plus(Kind.ACLS, growth(state, acl));
-            case ClusterQuotaRecord quota -> plus(Kind.QUOTAS, growth(state, quota));
-            case ClusterScramCredentialRecord credential -> plus(Kind.USERS, growth(state, credential));
-            case ClusterScramRemovalRecord removal ->
-                plus(Kind.USERS, -ofCredential(state, removal.name(), removal.mechanism()));
-            case ClusterTopicRecord topic ->
-                plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
-            case ClusterTopicStateRecord topic ->
-                plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
-            case ClusterPartitionsRecord added ->
-                plus(Kind.TOPICS, (long) PARTITION * added.partitions().size());
-            case ClusterTopicRemovalRecord removal -> without(state.topicsById.get(removal.topicId()));
-            default -> this;
+            case TOPIC -> {
+                var topic = (ClusterTopicRecord) message;
+                yield plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
+            }
+            case TOPIC_STATE -> {
+                var topic = (ClusterTopicStateRecord) message;
+                yield plus(Kind.TOPICS, ofTopic(topic.name(), topic.partitions().size()));
+            }
+            case PARTITIONS -> {
+                var added = (ClusterPartitionsRecord) message;
+                yield plus(Kind.TOPICS, (long) PARTITION * added.partitions().size());
+            }
+            case TOPIC_REMOVAL -> without(state.topicsById.get(((ClusterTopicRemovalRecord) message).topicId()));
+            // The upkeep counts these.
+            case DELETED_TOPIC, REMOTE_DELETION, RESTORE, MIRROR_LINK, MIRROR_LINK_REMOVAL, MIRROR_TOPIC -> this;
+            // These keep a bounded amount for the cluster, for each broker or for each partition.
+            case CLUSTER_ID, FEATURES, VOTERS, PRODUCER_IDS, SCRAM_KEY, SNAPSHOT_PART -> this;
+            case BROKER, BROKER_REMOVAL, BROKER_STATE, DISKS_STATE, ASSIGNMENT, RECOVERY, PIN, REBALANCE -> this;
         };
+    }
+
+    private MetadataSize with(MetadataState state, ClusterConfigRecord config) {
+        ConfigResource resource = new ConfigResource(config.resourceType(), config.resourceName());
+        String before = state.configs(resource).get(config.name());
+        return plus(
+                Kind.ofSettings(resource.type()),
+                ofSetting(resource, config.name(), config.value()) - ofSetting(resource, config.name(), before));
     }
 
     /** Adds {@link Kind#UPKEEP}, which follows from the sizes of the state's collections. */

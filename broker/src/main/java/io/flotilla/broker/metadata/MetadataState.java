@@ -143,7 +143,8 @@ public final class MetadataState implements Cloneable {
             case ConfigResource.TOPIC -> topic == null ? TreePMap.empty() : topic.configs();
             case ConfigResource.GROUP -> groupConfigs.getOrDefault(resource.name(), TreePMap.empty());
             case ConfigResource.CLIENT_METRICS -> clientMetrics.getOrDefault(resource.name(), TreePMap.empty());
-            default -> resource.isAllBrokers() ? clusterConfigs : brokerConfigs(resource.brokerId());
+            case ConfigResource.BROKER -> resource.isAllBrokers() ? clusterConfigs : brokerConfigs(resource.brokerId());
+            default -> throw broken("resource type %d is not known to this version", resource.type());
         };
     }
 
@@ -170,77 +171,83 @@ public final class MetadataState implements Cloneable {
      *     the log or this program is broken, and going on would make images differ between brokers
      */
     public void replay(Record record) {
+        RecordType type = RecordType.of(record);
         Message message = RecordType.decode(record);
-        size = size.after(this, message);
-        if (message instanceof ClusterTopicRecord topic) {
-            add(topic, record.offset());
-        } else if (message instanceof ClusterPartitionsRecord partitions) {
-            add(partitions, record.offset());
-        } else if (message instanceof ClusterTopicRemovalRecord removal) {
-            remove(removal, record.offset());
-        } else if (message instanceof ClusterAssignmentRecord assignment) {
-            assign(assignment, record.offset());
-        } else if (message instanceof ClusterRecoveryRecord recovery) {
-            recover(recovery);
-        } else if (message instanceof ClusterVotersRecord voters) {
-            metadataVoters = List.copyOf(voters.voters());
-        } else if (message instanceof ClusterConfigRecord config) {
-            set(config);
-        } else if (message instanceof ClusterBrokerRecord broker) {
-            register(broker, record.offset());
-        } else if (message instanceof ClusterBrokerRemovalRecord removal) {
-            unregister(removal.brokerId());
-        } else if (message instanceof ClusterAclRecord acl) {
-            apply(acl);
-        } else if (message instanceof ClusterProducerIdsRecord ids) {
-            nextProducerId = ids.nextProducerId();
-        } else if (message instanceof ClusterQuotaRecord quota) {
-            quotas = quotas.with(quota);
-        } else if (message instanceof ClusterIdRecord id) {
-            clusterId = id.clusterId();
-            backupId = id.backupId();
-            storeToken = id.storeToken().equals(Message.ZERO_UUID) ? storeToken : id.storeToken();
-            finishedRestores = finishedRestores.plusAll(id.finishedRestores());
-            foundingId = id.foundingId() == null ? foundingId : id.foundingId();
-            balancesByDefault = id.balances();
-        } else if (message instanceof ClusterBrokerStateRecord broker) {
-            balance = balance.with(broker);
-        } else if (message instanceof ClusterPinRecord pin) {
-            balance = balance.with(pin);
-        } else if (message instanceof ClusterRebalanceRecord rebalance) {
-            balance = balance.with(rebalance);
-        } else if (message instanceof ClusterTopicStateRecord topic) {
-            add(StateRecords.topic(topic));
-        } else if (message instanceof ClusterDisksStateRecord broker) {
-            disks = disks.plus(broker.brokerId(), StateRecords.disks(broker));
-        } else if (message instanceof ClusterDeletedTopicRecord deleted) {
-            rememberDeletion(deleted.topicId(), record.offset());
-        } else if (message instanceof ClusterRemoteDeletionRecord deletion) {
-            UUID topicId = deletion.topicId();
-            remoteDeletions = deletion.done() ? remoteDeletions.minus(topicId) : remoteDeletions.plus(topicId);
-            keptTopics = deletion.kept() && !deletion.done()
-                    ? keptTopics.plus(topicId, deletion.heir())
-                    : keptTopics.minus(topicId);
-        } else if (message instanceof ClusterRestoreRecord restore) {
-            restores = restores.plus(restore.topicId(), restore);
-        } else if (message instanceof ClusterScramCredentialRecord credential) {
-            scramUsers = scramUsers.with(credential);
-        } else if (message instanceof ClusterScramRemovalRecord removal) {
-            scramUsers = scramUsers.without(removal);
-        } else if (message instanceof ClusterScramKeyRecord key) {
-            scramUsers = scramUsers.with(key);
-        } else if (message instanceof ClusterFeaturesRecord levels) {
-            features = FeatureLevels.of(levels);
-        } else if (message instanceof ClusterMirrorLinkRecord link) {
-            mirrors = mirrors.with(MirrorLink.of(link));
-        } else if (message instanceof ClusterMirrorLinkRemovalRecord removal) {
-            mirrors = mirrors.withoutLink(removal.name());
-            mirroredAcls = mirroredAcls.minusAll(aclsOf(removal.name()));
-        } else if (message instanceof ClusterMirrorTopicRecord topic) {
-            mirrors = mirrors.with(MirrorTopic.of(topic));
-            topicHistory = topicHistory.with(topic.topicId());
-        }
+        MetadataSize sizeAfter = size.after(this, type, message);
+        apply(type, message, record.offset());
+        size = sizeAfter;
         offset = record.offset();
+    }
+
+    private void apply(RecordType type, Message message, long at) {
+        switch (type) {
+            case CLUSTER_ID -> identify((ClusterIdRecord) message);
+            case FEATURES -> features = FeatureLevels.of((ClusterFeaturesRecord) message);
+            case VOTERS -> metadataVoters = List.copyOf(((ClusterVotersRecord) message).voters());
+            case PRODUCER_IDS -> nextProducerId = ((ClusterProducerIdsRecord) message).nextProducerId();
+            case BROKER -> register((ClusterBrokerRecord) message, at);
+            case BROKER_REMOVAL -> unregister(((ClusterBrokerRemovalRecord) message).brokerId());
+            case BROKER_STATE -> balance = balance.with((ClusterBrokerStateRecord) message);
+            case DISKS_STATE -> set((ClusterDisksStateRecord) message);
+            case TOPIC -> add((ClusterTopicRecord) message, at);
+            case TOPIC_STATE -> add(StateRecords.topic((ClusterTopicStateRecord) message));
+            case TOPIC_REMOVAL -> remove((ClusterTopicRemovalRecord) message, at);
+            case DELETED_TOPIC -> rememberDeletion(((ClusterDeletedTopicRecord) message).topicId(), at);
+            case PARTITIONS -> add((ClusterPartitionsRecord) message, at);
+            case ASSIGNMENT -> assign((ClusterAssignmentRecord) message, at);
+            case RECOVERY -> recover((ClusterRecoveryRecord) message);
+            case PIN -> balance = balance.with((ClusterPinRecord) message);
+            case REBALANCE -> balance = balance.with((ClusterRebalanceRecord) message);
+            case CONFIG -> set((ClusterConfigRecord) message);
+            case ACL -> apply((ClusterAclRecord) message);
+            case QUOTA -> quotas = quotas.with((ClusterQuotaRecord) message);
+            case SCRAM_CREDENTIAL -> scramUsers = scramUsers.with((ClusterScramCredentialRecord) message);
+            case SCRAM_REMOVAL -> scramUsers = scramUsers.without((ClusterScramRemovalRecord) message);
+            case SCRAM_KEY -> scramUsers = scramUsers.with((ClusterScramKeyRecord) message);
+            case REMOTE_DELETION -> apply((ClusterRemoteDeletionRecord) message);
+            case RESTORE -> add((ClusterRestoreRecord) message);
+            case MIRROR_LINK -> mirrors = mirrors.with(MirrorLink.of((ClusterMirrorLinkRecord) message));
+            case MIRROR_LINK_REMOVAL -> remove((ClusterMirrorLinkRemovalRecord) message);
+            case MIRROR_TOPIC -> set((ClusterMirrorTopicRecord) message);
+            case SNAPSHOT_PART -> {} // A snapshot repeats the state that the records before it have built.
+            // With this case, the compiler demands one for every type.
+            case null -> throw new NullPointerException();
+        }
+    }
+
+    private void identify(ClusterIdRecord id) {
+        clusterId = id.clusterId();
+        backupId = id.backupId();
+        storeToken = id.storeToken().equals(Message.ZERO_UUID) ? storeToken : id.storeToken();
+        finishedRestores = finishedRestores.plusAll(id.finishedRestores());
+        foundingId = id.foundingId() == null ? foundingId : id.foundingId();
+        balancesByDefault = id.balances();
+    }
+
+    private void set(ClusterDisksStateRecord broker) {
+        disks = disks.plus(broker.brokerId(), StateRecords.disks(broker));
+    }
+
+    private void apply(ClusterRemoteDeletionRecord deletion) {
+        UUID topicId = deletion.topicId();
+        remoteDeletions = deletion.done() ? remoteDeletions.minus(topicId) : remoteDeletions.plus(topicId);
+        keptTopics = deletion.kept() && !deletion.done()
+                ? keptTopics.plus(topicId, deletion.heir())
+                : keptTopics.minus(topicId);
+    }
+
+    private void add(ClusterRestoreRecord restore) {
+        restores = restores.plus(restore.topicId(), restore);
+    }
+
+    private void remove(ClusterMirrorLinkRemovalRecord removal) {
+        mirrors = mirrors.withoutLink(removal.name());
+        mirroredAcls = mirroredAcls.minusAll(aclsOf(removal.name()));
+    }
+
+    private void set(ClusterMirrorTopicRecord topic) {
+        mirrors = mirrors.with(MirrorTopic.of(topic));
+        topicHistory = topicHistory.with(topic.topicId());
     }
 
     /** The ACLs that a mirror link copied, in order. */
@@ -290,6 +297,8 @@ public final class MetadataState implements Cloneable {
 
     private void add(TopicInfo topic) {
         require(!topicsByName.containsKey(topic.name()), "topic %s exists", topic.name());
+        // Brokers delete logs by topic id, so the removal of one topic would delete the other's records.
+        require(!topicsById.containsKey(topic.id()), "topic %s has the id of another topic", topic.name());
         put(topic);
         namesByMetricForm = namesByMetricForm.plus(TopicNames.metricForm(topic.name()), topic.name());
         partitionCount += topic.partitions();
@@ -394,7 +403,11 @@ public final class MetadataState implements Cloneable {
 
     private static void require(boolean holds, String otherwise, Object... arguments) {
         if (!holds) {
-            throw new IllegalStateException("metadata log: " + otherwise.formatted(arguments));
+            throw broken(otherwise, arguments);
         }
+    }
+
+    private static IllegalStateException broken(String what, Object... arguments) {
+        return new IllegalStateException("metadata log: " + what.formatted(arguments));
     }
 }

@@ -151,22 +151,28 @@ public enum RecordType {
     }
 
     /**
-     * The message in a record.
+     * The type of a record.
      *
      * @throws IllegalStateException when this version of the program does not know the type or the version
      */
-    static Message decode(Record record) {
+    static RecordType of(Record record) {
         short number = record.key().getShort(record.key().readerIndex());
-        ByteBuf value = record.value().duplicate();
-        short version = value.readShort();
+        short version = record.value().getShort(record.value().readerIndex());
         for (RecordType type : TYPES) {
             if (type.number == number && version >= 0 && version <= type.version) {
-                return type.reader.read(value, version);
+                return type;
             }
         }
         throw new IllegalStateException(
                 "metadata log: record type %d version %d at offset %d is not known to this version"
                         .formatted(number, version, record.offset()));
+    }
+
+    /** The message in a record. Throws as {@link #of} does. */
+    static Message decode(Record record) {
+        ByteBuf value = record.value().duplicate();
+        short version = value.readShort();
+        return of(record).reader.read(value, version);
     }
 
     /** Whether the value of a metadata record may contain credentials, which no tool prints. */
