@@ -44,6 +44,10 @@ public final class PeerLinks implements Peers {
     /** By node id; the map is never changed, only replaced, so senders need no lock. */
     private volatile SortedMap<Integer, PeerLink> links = Collections.emptySortedMap();
 
+    private SortedMap<Integer, InetSocketAddress> known = Collections.emptySortedMap();
+    /** Null unless this broker {@linkplain #dialUnknownCallers dials them}. Changed and used on {@link #home}. */
+    private volatile UnknownCallers unknownCallers;
+
     private boolean closed;
 
     public PeerLinks(PeerIdentity identity, Environment environment, Metrics metrics) {
@@ -135,7 +139,22 @@ public final class PeerLinks implements Peers {
     public void setPeers(SortedMap<Integer, InetSocketAddress> addresses) {
         SortedMap<Integer, InetSocketAddress> wanted = new TreeMap<>(addresses);
         wanted.remove(identity.nodeId());
-        home.execute(() -> change(wanted));
+        home.execute(() -> {
+            known = wanted;
+            updateLinks();
+        });
+    }
+
+    /** Starts or stops dialing the callers that {@link #setPeers} does not name, at the addresses in their handshakes. Any thread. */
+    public void dialUnknownCallers(boolean dials) {
+        home.execute(() -> {
+            unknownCallers = dials ? new UnknownCallers() : null;
+            updateLinks();
+        });
+    }
+
+    private void updateLinks() {
+        change(unknownCallers == null ? known : unknownCallers.addTo(known));
     }
 
     @Override
@@ -257,6 +276,16 @@ public final class PeerLinks implements Peers {
                     .addressOf(hello, this::dialedAddress)
                     .ifPresent(address -> link.route().announce(address, hello.directories()));
             link.greeted(hello.incarnation());
+        }
+        if (unknownCallers != null && !isConnected(hello.nodeId())) {
+            home.execute(() -> dialIfUnknown(hello));
+        }
+    }
+
+    private void dialIfUnknown(PeerHelloRequest hello) {
+        if (unknownCallers != null && !known.containsKey(hello.nodeId())) {
+            unknownCallers.add(hello);
+            updateLinks();
         }
     }
 }

@@ -68,6 +68,7 @@ final class MostCompleteCopy {
         if (!haveAllAnswered(group, copies)) {
             return Optional.empty();
         }
+        assert copies.size() == group.hosts().size() : "a broker answered twice: " + copies;
         Copy best = Collections.max(copies, ORDER);
         NodeSet voters = group.established().union(best.members().allVoters());
         NodeSet intact = brokers(copies, State.INTACT);

@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.peer.PeerLinks;
 import io.flotilla.broker.recovery.MostCompleteCopy.Copy;
 import io.flotilla.broker.recovery.MostCompleteCopy.Group;
 import io.flotilla.broker.recovery.MostCompleteCopy.Kind;
@@ -62,12 +63,18 @@ public final class RestoreRecovery {
     private final Replicas replicas;
     private final Supplier<MetadataImage> image;
     private final ControllerClient brokers;
+    private final PeerLinks links;
     private final EventLoop loop;
     private final Clock clock;
     private final PeriodicTask polls;
 
     private boolean logsOpen;
+    private boolean dialsCallers;
     private boolean hasFailed;
+
+    /** The members that the copies of the metadata named at the last poll. The snapshot here may predate some. */
+    private NodeSet namedMembers = NodeSet.EMPTY;
+
     private final AtomicInteger recovered = new AtomicInteger();
     private volatile long recoveredNanos;
 
@@ -77,12 +84,14 @@ public final class RestoreRecovery {
             Replicas replicas,
             Supplier<MetadataImage> image,
             ControllerClient brokers,
+            PeerLinks links,
             EventLoop loop,
             Clock clock) {
         this.configuredVoters = configuredVoters;
         this.replicas = replicas;
         this.image = image;
         this.brokers = brokers;
+        this.links = links;
         this.loop = loop;
         this.clock = clock;
         this.polls = PeriodicTask.adaptive(loop, POLL_MS, this::poll);
@@ -101,6 +110,7 @@ public final class RestoreRecovery {
     /** The broker opens its partitions. A rollback that it finds later restarts it. */
     public void logsOpening() {
         logsOpen = true;
+        dialCallers(false);
     }
 
     /** How many groups this broker has recovered, or 0 if the last one was over a day ago. Any thread. */
@@ -109,7 +119,19 @@ public final class RestoreRecovery {
         return count > 0 && clock.nanoTime() - recoveredNanos < REPORT_NANOS ? count : 0;
     }
 
+    /** Until this broker has registered, its image may lack the address of a broker that the metadata needs. */
+    private void dialCallers(boolean dials) {
+        if (dials != dialsCallers) {
+            dialsCallers = dials;
+            links.dialUnknownCallers(dials);
+        }
+    }
+
     private CompletableFuture<Long> poll() {
+        Replica metadata = replicas.metadata();
+        if (!logsOpen && metadata != null && metadata.term() > 0 && metadata.leaderId() == QuorumView.NO_NODE) {
+            dialCallers(true);
+        }
         List<Replica> rolledBack = replicas.rolledBack();
         if (rolledBack.isEmpty() && logsOpen && replicas.allOpened()) {
             polls.stop();
@@ -148,7 +170,9 @@ public final class RestoreRecovery {
             // Every broker has a copy, and a learner's may be the newest.
             NodeSet voters = nodes(now.metadataVoters().isEmpty() ? configuredVoters : now.metadataVoters());
             NodeSet members = replicas.metadata().quorum().configuration().members();
-            NodeSet hosts = voters.union(members).union(nodes(now.brokers().keySet()));
+            NodeSet hosts = voters.union(members)
+                    .union(namedMembers)
+                    .union(nodes(now.brokers().keySet()));
             return Optional.of(new Group(hosts, voters, Kind.METADATA));
         }
         TopicInfo topic = now.topic(id.topicId());
@@ -212,6 +236,11 @@ public final class RestoreRecovery {
     }
 
     private CompletableFuture<Void> recover(Candidate candidate) {
+        if (candidate.group().kind() == Kind.METADATA) {
+            namedMembers = candidate.copies().stream()
+                    .map(copy -> copy.members().members())
+                    .reduce(NodeSet.EMPTY, NodeSet::union);
+        }
         return MostCompleteCopy.choose(candidate.group(), candidate.copies())
                 .map(copy -> force(candidate, copy))
                 .orElseGet(Futures::done);

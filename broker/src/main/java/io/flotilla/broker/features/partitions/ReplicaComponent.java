@@ -27,6 +27,7 @@ import io.flotilla.raft.host.GroupId;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.record.NativeCodecs;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -61,6 +62,7 @@ public final class ReplicaComponent implements Component {
                 replicas,
                 parts.metadata()::image,
                 parts.controller(),
+                parts.peerLinks(),
                 parts.metadataLoop(),
                 parts.environment().clock());
         this.comparison = new MetadataComparison(
@@ -114,8 +116,11 @@ public final class ReplicaComponent implements Component {
     }
 
     private List<Integer> linkedPeers() {
-        return Stream.concat(
-                        parts.config().voters().keySet().stream(), parts.metadata().image().brokers().keySet().stream())
+        return Stream.of(
+                        parts.config().voters().keySet(),
+                        parts.metadata().image().brokers().keySet(),
+                        parts.peerLinks().callers())
+                .flatMap(Set::stream)
                 .distinct()
                 .filter(parts.peers()::isConnected)
                 .toList();
