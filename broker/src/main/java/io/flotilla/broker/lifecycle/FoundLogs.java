@@ -259,11 +259,10 @@ public final class FoundLogs {
         if (decision == Decision.SUPERSEDED) {
             forgetVotes(directory, log);
         } else if (decision == Decision.ROLLED_BACK) {
-            directory.logs().report(log, LossEvidence.ROLLED_BACK_DIRECTORY);
-            if (directory.counter().metadataOffset() < 0) {
-                // Without a counter, the copy may also predate purge marks.
-                directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
-            }
+            LossEvidence evidence = directory.counter().metadataOffset() < 0
+                    ? LossEvidence.ROLLED_BACK_WITHOUT_COUNTER
+                    : LossEvidence.ROLLED_BACK_DIRECTORY;
+            directory.logs().report(log, evidence);
         } else if (!decision.votes()) {
             directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
         }

@@ -348,6 +348,10 @@ public final class ReplicaOpener {
                 terms.options(),
                 intakeBudget(directory),
                 listeners);
+        if (found.trust().votes() && !log.flags().isForgetful()) {
+            // A crash after the readmission may have left the markers, which would disguise the next loss.
+            log.flags().takenIn();
+        }
         return replica;
     }
 

@@ -91,15 +91,17 @@ public final class RollbackWatch {
         int term = journal.load(LogDirectories.METADATA.group()).term();
         Decision decision = Voting.decide(
                 replica.directory().identity().nodeId(),
-                new Voting.RolledBackMetadata(replica.quorum().configuration().allVoters(), configuredVoters, term));
+                new Voting.RolledBackMetadata(
+                        replica.quorum().configuration().allVoters(),
+                        configuredVoters,
+                        term,
+                        replica.log().flags().isOutdated()));
         if (decision.votes()) {
             return;
         }
         metadataMarked = journal.save(LogDirectories.METADATA.group(), new HardState(term, FORGOTTEN), loop);
-        if (decision == Decision.ROLLED_BACK) {
-            replica.forget(Event.ROLLBACK_FOUND);
-        } else {
-            replica.forget(Event.STATE_LOST);
+        replica.forget(decision == Decision.ROLLED_BACK ? Event.ROLLBACK_FOUND : Event.STATE_LOST);
+        if (decision == Decision.SUPERSEDED) {
             stopReason =
                     "It is the only voter of the cluster metadata, and other brokers have a newer copy. Run `flotilla partition"
                             + " recover __cluster_metadata-0` with --bootstrap and another broker's address. Then add that broker"

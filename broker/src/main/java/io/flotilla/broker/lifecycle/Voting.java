@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  *                     lost its log; or it is one of a founding pair
  * Returned            it is the only replica, and has not run elsewhere        OUTDATED, SUPERSEDED
  * RolledBack          it is one of a pair that the snapshot knew               ROLLED_BACK, OUTDATED
- * RolledBackMetadata  the metadata has at most two voters, and another one     ROLLED_BACK, SUPERSEDED
+ * RolledBackMetadata  the metadata has at most two voters, and another one     ROLLED_BACK, OUTDATED, SUPERSEDED
  * Opened              its log is intact, or it is the only replica             LOST_STATE
  * </pre>
  */
@@ -98,8 +98,9 @@ final class Voting {
      *
      * @param voters as the log has them
      * @param configuredVoters how many brokers {@code controller.quorum.voters} names
+     * @param isCorrupt recovery has found another loss in the log's files since the replica last voted
      */
-    record RolledBackMetadata(NodeSet voters, int configuredVoters, int term) implements Facts {}
+    record RolledBackMetadata(NodeSet voters, int configuredVoters, int term, boolean isCorrupt) implements Facts {}
 
     /**
      * The log is open. Its files hold the verdict on the evidence inside it, and the earlier decisions.
@@ -158,11 +159,13 @@ final class Voting {
 
     /** A sole voter has elected itself already, so its old log would pass for the newest. After a forced recovery, it is. */
     private static Decision afterRollback(int nodeId, RolledBackMetadata facts) {
+        boolean replacesLostLog = facts.voters().isEmpty() && facts.term() > 0;
+        Decision abstention = facts.isCorrupt() || replacesLostLog ? Decision.OUTDATED : Decision.ROLLED_BACK;
         if (facts.voters().equals(NodeSet.of(nodeId))) {
             boolean mayBeForced = facts.configuredVoters() > 1 && RecoveryTerms.isRecoveryBetween(0, facts.term());
-            return mayBeForced ? Decision.ROLLED_BACK : Decision.SUPERSEDED;
+            return mayBeForced ? abstention : Decision.SUPERSEDED;
         }
-        return facts.configuredVoters() <= 2 && facts.voters().size() <= 2 ? Decision.ONE_OF_TWO : Decision.ROLLED_BACK;
+        return facts.configuredVoters() <= 2 && facts.voters().size() <= 2 ? Decision.ONE_OF_TWO : abstention;
     }
 
     /** A log that names no members replaces an earlier one, or has lost its first snapshot. Readmission names them. */

@@ -81,14 +81,17 @@ class VotingTest {
                 arguments("a pair that the snapshot knew", new RolledBack(LATE_PAIR, 20, false, false), ONE_OF_TWO),
                 arguments("a pair since the snapshot", new RolledBack(LATE_PAIR, 19, false, false), ROLLED_BACK),
                 arguments("a pair that moves", new RolledBack(GROWING, 30, false, false), ROLLED_BACK),
-                arguments("three voters", new RolledBackMetadata(NodeSet.of(1, 2, 3), 3, 1), ROLLED_BACK),
-                arguments("two voters", new RolledBackMetadata(NodeSet.of(1, 2), 2, 1), ONE_OF_TWO),
-                arguments("two voters of three", new RolledBackMetadata(NodeSet.of(1, 2), 3, 1), ROLLED_BACK),
-                arguments("added voters", new RolledBackMetadata(NodeSet.of(1, 2, 3), 1, 1), ROLLED_BACK),
-                arguments("a learner of one voter", new RolledBackMetadata(NodeSet.of(2), 1, 1), ONE_OF_TWO),
-                arguments("the sole voter", new RolledBackMetadata(NodeSet.of(1), 1, FORCED_TERM), SUPERSEDED),
-                arguments("the first of three voters", new RolledBackMetadata(NodeSet.of(1), 3, 1), SUPERSEDED),
-                arguments("a forced voter", new RolledBackMetadata(NodeSet.of(1), 3, FORCED_TERM), ROLLED_BACK));
+                arguments("three voters", new RolledBackMetadata(NodeSet.of(1, 2, 3), 3, 1, false), ROLLED_BACK),
+                arguments("corrupt metadata", new RolledBackMetadata(NodeSet.of(1, 2, 3), 3, 1, true), OUTDATED),
+                arguments("a re-created log", new RolledBackMetadata(NodeSet.EMPTY, 3, 1, false), OUTDATED),
+                arguments("a log that never began", new RolledBackMetadata(NodeSet.EMPTY, 3, 0, false), ROLLED_BACK),
+                arguments("two voters", new RolledBackMetadata(NodeSet.of(1, 2), 2, 1, false), ONE_OF_TWO),
+                arguments("two voters of three", new RolledBackMetadata(NodeSet.of(1, 2), 3, 1, false), ROLLED_BACK),
+                arguments("added voters", new RolledBackMetadata(NodeSet.of(1, 2, 3), 1, 1, false), ROLLED_BACK),
+                arguments("a learner of one voter", new RolledBackMetadata(NodeSet.of(2), 1, 1, false), ONE_OF_TWO),
+                arguments("the sole voter", new RolledBackMetadata(NodeSet.of(1), 1, FORCED_TERM, false), SUPERSEDED),
+                arguments("the first of three voters", new RolledBackMetadata(NodeSet.of(1), 3, 1, false), SUPERSEDED),
+                arguments("a forced voter", new RolledBackMetadata(NodeSet.of(1), 3, FORCED_TERM, false), ROLLED_BACK));
     }
 
     static Stream<Arguments> whenOpen() {

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,22 @@ class ReturningFollowerTest extends RecoveryFixture {
         cluster.holdMetadata(false);
         cluster.await(() -> !cluster.replica(3).isRolledBack());
         assertThat(cluster.replica(3).quorum().isForgetful()).isFalse();
+    }
+
+    /** A crash can come between a readmission and the removal of the marker, which would then disguise the next loss. */
+    @Test
+    void aReplicaThatOpensWithItsVoteRemovesItsRollbackMarker() throws IOException {
+        Path marker = LOG.resolve("rolled-back");
+        cluster.produce(1, Batches.of("a"));
+        cluster.awaitEqualReplicas();
+        cluster.stop(3);
+        SmallFiles.write(cluster.broker(3).files, marker, ByteBuffer.allocate(0));
+
+        cluster.start(3);
+        cluster.produce(1, Batches.of("b"));
+        cluster.awaitEqualReplicas();
+
+        assertThat(cluster.broker(3).files.exists(marker)).isFalse();
     }
 
     /** It may be an original volume that returns to undo a restore. */

@@ -14,8 +14,8 @@ public enum LogFlag {
      */
     OUTDATED("outdated"),
     /**
-     * The replica is {@link #FORGETFUL} because its directory is an older copy of itself. Set until the group has readmitted it. Older
-     * releases ignore the file.
+     * The replica is {@link #FORGETFUL} because its directory is an older copy of itself. Set until the group has readmitted it, or
+     * the log suffers another loss. Older releases ignore the file.
      */
     ROLLED_BACK("rolled-back"),
     /** Entries are acknowledged before they are synced. Set before the first is, and unset when none is left. */

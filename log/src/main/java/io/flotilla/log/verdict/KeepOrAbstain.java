@@ -22,6 +22,7 @@ public interface KeepOrAbstain {
                     LOST_VOTE_JOURNAL,
                     OUTDATED_DIRECTORY,
                     ROLLED_BACK_DIRECTORY,
+                    ROLLED_BACK_WITHOUT_COUNTER,
                     ACCEPTED_LOSS -> VoteVerdict.ABSTAIN;
         };
     }
@@ -34,13 +35,18 @@ public interface KeepOrAbstain {
     /** Like {@link #report(LogFiles, LossEvidence)}, for a loss whose last batch is known. An earlier, stricter verdict stays in force. */
     default void report(LogFiles log, LossEvidence evidence, VoteFloor floor) throws IOException {
         VoteVerdict verdict = judge(evidence);
-        if (verdict == VoteVerdict.ABSTAIN && evidence == LossEvidence.ROLLED_BACK_DIRECTORY) {
-            // The cause comes first, or a crash would leave what looks like another loss.
-            log.set(LogFlag.ROLLED_BACK, true);
+        if (verdict == VoteVerdict.ABSTAIN) {
+            // Any other loss ends the mark, because the log no longer holds all that its snapshot held.
+            boolean isRollback = evidence == LossEvidence.ROLLED_BACK_DIRECTORY
+                    || evidence == LossEvidence.ROLLED_BACK_WITHOUT_COUNTER;
+            // The cause comes first, or a crash would leave what looks like another kind of loss.
+            if (isRollback || log.has(LogFlag.ROLLED_BACK)) {
+                log.set(LogFlag.ROLLED_BACK, isRollback);
+            }
             log.set(LogFlag.FORGETFUL, true);
-        } else if (verdict == VoteVerdict.ABSTAIN) {
-            log.set(LogFlag.FORGETFUL, true);
-            log.set(LogFlag.OUTDATED, true);
+            if (evidence != LossEvidence.ROLLED_BACK_DIRECTORY) {
+                log.set(LogFlag.OUTDATED, true);
+            }
         } else if (verdict == VoteVerdict.INCOMPLETE) {
             floor.raise(log);
         }

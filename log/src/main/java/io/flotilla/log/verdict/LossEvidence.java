@@ -28,6 +28,8 @@ public enum LossEvidence {
     OUTDATED_DIRECTORY,
     /** The directory is an older copy of itself. The log's purge marks show whether it has missed a tombstone. */
     ROLLED_BACK_DIRECTORY,
+    /** The same for a copy without a counter, which may also predate the purge marks. */
+    ROLLED_BACK_WITHOUT_COUNTER,
     /** An operator has given up the log's corrupt entries. */
     ACCEPTED_LOSS
 }

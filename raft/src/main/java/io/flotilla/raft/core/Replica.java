@@ -39,7 +39,9 @@ final class Replica {
         this.options = options;
         this.rules = rules;
         this.log = new RaftLog(found, rules);
-        this.trust = found.hardState().isForgetful() ? found.trust().after(Event.STATE_LOST) : found.trust();
+        boolean onlyJournalShowsLoss =
+                found.hardState().isForgetful() && found.trust().votes();
+        this.trust = onlyJournalShowsLoss ? found.trust().after(Event.STATE_LOST) : found.trust();
         boolean isFoundOut = !trust.votes() && !found.hardState().isForgetful();
         int term = found.hardState().term();
         this.mayRepeatTerms = log.lastTerm() > 0;

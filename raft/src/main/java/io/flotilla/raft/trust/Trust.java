@@ -22,7 +22,7 @@ public record Trust(State state, @Nullable LostTail lostTail) {
         VOTING,
         /** It may have lost a vote or an acknowledged entry, so it does not vote, stand, confirm a leader or count toward a commit. */
         ABSTAINING,
-        /** It abstains because its directory is an older copy of itself. A group may continue from such replicas without an operator. */
+        /** It abstains only because its directory is an older copy of itself. A group may continue from such replicas without an operator. */
         ROLLED_BACK,
         /** It was rolled back and votes again, but has seen no commit since. */
         RESTORED
@@ -30,9 +30,9 @@ public record Trust(State state, @Nullable LostTail lostTail) {
 
     /** Something that changes how far a replica is trusted. */
     public enum Event {
-        /** The disk has lost a vote or an acknowledged entry. */
+        /** The disk has lost a vote or an acknowledged entry. A log from a snapshot may then hold less than that snapshot. */
         STATE_LOST,
-        /** Another broker has seen a later state of the replica's directory. */
+        /** Another broker has seen a later state of the replica's directory, and the replica has lost nothing else. */
         ROLLBACK_FOUND,
         /** A candidate or a leader knows a later incarnation of the replica, whose promises are on another disk. */
         OUTLIVED,
@@ -83,7 +83,8 @@ public record Trust(State state, @Nullable LostTail lostTail) {
     /** Returns the trust after an event. */
     public Trust after(Event event) {
         return switch (event) {
-            case STATE_LOST, OUTLIVED, RECOVERY_MISSED -> in(isFromSnapshot() ? State.ROLLED_BACK : State.ABSTAINING);
+            case STATE_LOST -> in(State.ABSTAINING);
+            case OUTLIVED, RECOVERY_MISSED -> in(isFromSnapshot() ? State.ROLLED_BACK : State.ABSTAINING);
             case ROLLBACK_FOUND -> in(State.ROLLED_BACK);
             case READMITTED, FORCED -> in(isFromSnapshot() ? State.RESTORED : State.VOTING);
             case ELECTED, CAUGHT_UP -> new Trust(state, null);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.fs.FileSystem.Access;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.raft.core.RecoveryTerms;
@@ -28,6 +29,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -323,9 +325,6 @@ class RestoredClusterTest {
     @Test
     void theMetadataContinuesFromALearnerWithTheNewestSnapshot() {
         begin(4);
-        // Its votes sync the commit marks, which a kernel would write back soon. Without them, no voter would know the
-        // learner's address.
-        cluster.createTopic("old", 1, 2, 3);
         snapshotInTurn(1, 2, 3);
         cluster.createTopic("young", 4);
         put("young", "key", "value");
@@ -337,6 +336,100 @@ class RestoredClusterTest {
         awaitReady(4);
         cluster.runUntil(
                 () -> leader(METADATA).quorum().configuration().voters().size() == 3);
+    }
+
+    /** The first snapshots predate the learner, and the others do not show that its registration was committed. */
+    @ParameterizedTest
+    @CsvSource({"0,4", "0,3", "2,4", "2,3"})
+    void theMetadataContinuesFromSnapshotsSoonAfterALearnersRegistration(int earlySnapshots, int newest) {
+        begin(3);
+        snapshotInTurn(IntStream.rangeClosed(1, earlySnapshots).toArray());
+        cluster.runUntil(cluster.add(CalmCluster.VOTERS)::isReady);
+        long thirdEnd = snapshotInTurn(IntStream.rangeClosed(earlySnapshots + 1, 4)
+                .filter(id -> id != newest)
+                .toArray());
+        long newestEnd = snapshotInTurn(newest);
+
+        restoreAndStart(1, 2, 3, 4);
+
+        awaitReady(4);
+        assertThat(awaitInSync("t", 3)).isEqualTo(newest == 3 ? newestEnd : thirdEnd);
+    }
+
+    @Test
+    void aSnapshotThatLosesRecordsAfterItsRestoreWaitsForAnOperator() {
+        cluster.start(6);
+        cluster.createTopic("t", 4, 5, 6);
+        long end = snapshotInTurn(4, 5, 6);
+        writeForSeconds(4);
+        restore(4, 5, 6);
+        start(5, 6);
+        cluster.run(5_000);
+        assertThat(replica(6, "t").isRolledBack()).isTrue();
+
+        stopAndCorruptLastBatch(6, "t");
+        start(4, 6);
+        cluster.run(15_000);
+        assertThat(replica(6, "t").logEndOffset()).isLessThan(end);
+        assertThat(cluster.leaderOf("t-0")).isZero();
+
+        restoreAndStart(6);
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
+    }
+
+    @Test
+    void aSnapshotThatLosesMetadataAfterItsRestoreWaitsForAnOperator() {
+        begin(3);
+        snapshotInTurn(1);
+        writeForSeconds(4);
+        configure(Map.of("retention.ms", "-1"));
+        cluster.runUntil(() -> replica(2, METADATA).quorum().status().durableIndex()
+                == leader(METADATA).quorum().status().lastIndex());
+        snapshot(2); // Its last entry is beyond its commit mark.
+        long end = snapshotInTurn(3);
+        restore(1, 2, 3);
+        start(2, 3);
+        cluster.run(5_000);
+        long metadataEnd = replica(2, METADATA).logEndOffset();
+        assertThat(replica(2, METADATA).isRolledBack()).isTrue();
+
+        stopAndCorruptLastBatch(2, METADATA);
+        start(1, 2);
+        cluster.run(15_000);
+        assertThat(cluster.leaderOf(METADATA + "-0")).isZero();
+        assertThat(replica(2, METADATA).logEndOffset()).isLessThan(metadataEnd);
+
+        restoreAndStart(2);
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
+    }
+
+    /** The batch is below the commit mark, so a peer's copy repairs it and nothing is lost. */
+    @Test
+    void aSnapshotWithRepairableCorruptionNeedsNoOperator() {
+        begin(3);
+        long end = snapshotInTurn(1, 2, 3);
+        restore(1, 2, 3);
+        start(2, 3);
+        cluster.run(5_000);
+
+        stopAndCorruptLastBatch(2, METADATA);
+        start(1, 2);
+
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
+    }
+
+    @Test
+    void snapshotsWithoutACounterNeedNoOperator() throws IOException {
+        begin(3);
+        long end = snapshotInTurn(1, 2, 3);
+        restore(1, 2, 3);
+        for (int id : List.of(1, 2)) {
+            cluster.broker(id).disk().files().delete(Path.of("/data", "counter"));
+        }
+
+        start(1, 2, 3);
+
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
     }
 
     @ParameterizedTest
@@ -524,6 +617,21 @@ class RestoredClusterTest {
             cluster.broker(id).kill();
             cluster.broker(id).disk().restore(snapshots.get(id));
         }
+    }
+
+    private void stopAndCorruptLastBatch(int id, String topic) {
+        SimBroker broker = cluster.broker(id);
+        broker.stopAtOnce();
+        cluster.runUntil(() -> !broker.isRunning());
+        broker.disk().edit(files -> {
+            Path segment = files.files(Path.of("/data", topic + "-0")).stream()
+                    .filter(file -> file.toString().endsWith(".log"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+            try (var file = files.open(segment, Access.READ)) {
+                files.flip(segment, file.size() - 2, 0xFF);
+            }
+        });
     }
 
     private void start(int... ids) {
