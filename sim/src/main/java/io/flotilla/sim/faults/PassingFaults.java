@@ -12,8 +12,9 @@ import org.jspecify.annotations.NullMarked;
 /** Short faults in quick succession, which destroy no data. They strike brokers, and so their coordinators, the network and the object store. */
 @NullMarked
 public final class PassingFaults {
+    public static final int MAX_DURATION_MS = 1_500;
+
     private static final int MAX_GAP_MS = 900;
-    private static final int MAX_DURATION_MS = 1_500;
 
     private final SimNetwork network;
     private final SimCluster cluster;
@@ -29,8 +30,13 @@ public final class PassingFaults {
 
     /** Injects a fault now, and more until {@link #stop}. */
     public void start() {
-        steps.after(random.nextInt(MAX_DURATION_MS), inject(cluster.broker(1 + random.nextInt(cluster.size()))));
+        strike();
         steps.after(random.nextInt(MAX_GAP_MS), this::start);
+    }
+
+    /** Injects one fault, which ends within {@link #MAX_DURATION_MS}. */
+    public void strike() {
+        steps.after(random.nextInt(MAX_DURATION_MS), inject(cluster.broker(1 + random.nextInt(cluster.size()))));
     }
 
     /** Returns what ends the fault. */

@@ -13,6 +13,7 @@ import io.flotilla.sim.workloads.PartitionReader.Reads;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.workloads.ProducerWorkload;
 import io.flotilla.sim.workloads.Workload;
+import io.flotilla.sim.workloads.share.QueueWorker;
 import io.flotilla.sim.workloads.transactions.Copier;
 import io.flotilla.sim.workloads.transactions.TransactionalApplication;
 import io.flotilla.sim.world.SimClient;
@@ -148,7 +149,8 @@ public final class Ledger {
         }
         SimClient worker = consumers.newClient("worker");
         workers.add(worker);
-        new QueueWorker(worker, target.brokers(), consumed).start();
+        new QueueWorker(worker, target.brokers(), QUEUE, List.of(RESULTS.topic()), RESULTS, new ResultJobs(consumed))
+                .start();
         return consumers;
     }
 

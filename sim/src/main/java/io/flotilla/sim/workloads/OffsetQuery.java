@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Asks the leaders of partitions for offsets: where they begin and end, and of which record is how old. */
-final class OffsetQuery {
+public final class OffsetQuery {
     /** In place of a time: of the youngest record. */
     static final long MAX_TIMESTAMP = -3;
 
@@ -22,18 +22,18 @@ final class OffsetQuery {
     private final byte isolationLevel;
 
     /** @param isolationLevel 1 if partitions end at their last stable offset, else 0 */
-    OffsetQuery(SimClient client, Directory directory, byte isolationLevel) {
+    public OffsetQuery(SimClient client, Directory directory, byte isolationLevel) {
         this.isolationLevel = isolationLevel;
         this.client = client;
         this.directory = directory;
     }
 
     /** Told where a partition begins and ends, or -1 each. */
-    interface Ends {
+    public interface Ends {
         void are(long start, long end);
     }
 
-    void askForEnds(Partition partition, Ends ends) {
+    public void askForEnds(Partition partition, Ends ends) {
         ask(partition, EARLIEST, start -> ask(partition, LATEST, end -> ends.are(offsetOf(start), offsetOf(end))));
     }
 

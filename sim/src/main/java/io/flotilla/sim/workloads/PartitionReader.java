@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongBinaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -48,6 +49,7 @@ public final class PartitionReader {
     private final Map<Integer, FetchSession> sessions = new TreeMap<>();
 
     private Consumer<List<Event.Read>> application = records -> {};
+    private LongBinaryOperator resetPolicy = (start, end) -> start;
     private long position;
     /** Of the last batch read since it sought, or -1. */
     private int readEpoch;
@@ -136,6 +138,11 @@ public final class PartitionReader {
     /** Passes the records of each later fetch to an application. */
     public void deliverTo(Consumer<List<Event.Read>> receiver) {
         application = receiver;
+    }
+
+    /** Sets where it continues after OFFSET_OUT_OF_RANGE, given the partition's start and end. The end is -1 if unknown; -1 asks again. */
+    public void resetBy(LongBinaryOperator policy) {
+        resetPolicy = policy;
     }
 
     /**
@@ -384,7 +391,10 @@ public final class PartitionReader {
                 if (start >= 0) {
                     history.add(
                             new Event.BoundTold(Event.Source.CURRENT, partition, Event.Bound.LOG_START, start, since));
-                    seek(start);
+                    long offset = resetPolicy.applyAsLong(start, end);
+                    if (offset >= 0) {
+                        seek(offset);
+                    }
                 }
                 client.after(BACKOFF_MS, () -> fetch(of));
             }

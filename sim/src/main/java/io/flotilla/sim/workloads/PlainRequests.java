@@ -37,8 +37,14 @@ public final class PlainRequests {
     /** Returns a request with one record of zeros, for all replicas to acknowledge. */
     public static ProduceRequest produce(
             SimClient client, UUID topicId, Partition partition, int valueBytes, int timeoutMs) {
+        return produce(client, topicId, partition, null, valueBytes, timeoutMs);
+    }
+
+    /** Like {@link #produce(SimClient, UUID, Partition, int, int)}, with a key. */
+    public static ProduceRequest produce(
+            SimClient client, UUID topicId, Partition partition, byte @Nullable [] key, int valueBytes, int timeoutMs) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
-            builder.append(client.process().millis(), null, new byte[valueBytes]);
+            builder.append(client.process().millis(), key, new byte[valueBytes]);
             return ProduceRequest.builder()
                     .acks((short) -1)
                     .timeoutMs(timeoutMs)

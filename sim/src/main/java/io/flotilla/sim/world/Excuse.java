@@ -34,7 +34,27 @@ public enum Excuse {
     REBUILT_OBJECT(1, "A restored cluster writes a deleted object again, with the same bytes."),
     LAST_OF_RACK(1, "The operator cancels the decommission of a rack's last broker, which a reassignment needs."),
     UNFIT_LEADER(36, "A broker gets no leadership back for a while after a fault."),
-    UNFIT_FOLLOWER(18, "A broker gets no consumers back for a while after a fault.");
+    UNFIT_FOLLOWER(18, "A broker gets no consumers back for a while after a fault."),
+
+    // Known faults of the brokers and the tools, which only the ledger's combined run meets.
+    NEW_TOPIC("A running group skips the first records of a topic that is created after it subscribed."),
+    QUIET_PARTITION("A group skips records of a partition that was empty when it began, until it commits there."),
+    LATE_START("A group without a commit skips the first records of an added partition if its coordinator is late."),
+    ADMIN_PAUSE("A pause through Kafka's admin API makes a group skip records where it has no offset."),
+    TRIMMED_POSITION("A group whose position a trim has passed skips the kept records too."),
+    REREAD_ADDED("A consumer that never commits rereads an added partition at each start."),
+    REREAD_AFTER_PAUSE("A consumer that never commits rereads its partitions at each start after a pause."),
+    GROWTH_FILLS_POOL("A growth stores offsets for stopped groups beyond the limit of their pool."),
+    NEW_JOB_TOPIC("A queue skips the first jobs of a topic that is created after its workers subscribed."),
+    LATE_FIRST_FETCH("A queue skips the jobs that precede its first fetch from a partition."),
+    REJECTED_JOB("A queue that names no dead-letter topic discards a rejected job."),
+    OVERSIZED_LETTER("A job whose copy does not fit the named dead-letter topic cannot be redriven."),
+    DELAY_OUTLASTS_JOB("Retention deletes a job that the queue's delivery delay still withholds."),
+    REDRIVEN_TWICE("A redrive sends a job again, because an earlier one has deleted the job's first letter."),
+    LETTER_OUTLIVES_TRIM("A redrive finds the letter of a job that a trim has erased."),
+    UNSAVED_LETTERS("Dead letters have no backup if their source is tiered, or got its backup after them."),
+    DISTANT_CUT("Brokers that are far apart save no cut while transactions commit."),
+    STOP_WITHOUT_CUT("A clean stop takes no cut, so a restore gives up saved transactions.");
 
     private final int ceilingPercent;
     private final String sentence;
@@ -42,6 +62,16 @@ public enum Excuse {
     Excuse(int ceilingPercent, String sentence) {
         this.ceilingPercent = ceilingPercent;
         this.sentence = sentence;
+    }
+
+    /** Names a known fault. No seed of the full suite may need it. */
+    Excuse(String sentence) {
+        this(0, sentence);
+    }
+
+    /** Whether it stands for a fault of Flotilla that awaits its fix, and not for a limit of any system. */
+    public boolean isKnownFault() {
+        return ceilingPercent == 0;
     }
 
     /** The largest share of the full suite's seeds in which it may apply: the measured share, and a margin for a run of 500. */

@@ -28,6 +28,7 @@ final class GroupOffsets {
     private final String group;
     private final Map<Partition, Long> progress;
     private final Ownership ownership;
+    private final GroupApplication application;
     private final Map<Partition, Owned> owned = new TreeMap<>();
 
     private int coordinator;
@@ -55,6 +56,7 @@ final class GroupOffsets {
         this.group = shared.group();
         this.progress = shared.progress();
         this.ownership = shared.ownership();
+        this.application = shared.application();
     }
 
     /** @param asInstance a static member's name, else null */
@@ -63,6 +65,7 @@ final class GroupOffsets {
         memberId = asMember;
         instanceId = asInstance;
         generation = inGeneration;
+        application.joined(asMember, inGeneration);
     }
 
     /** Takes a partition that came in this epoch, and starts its reader where the group stopped. */
@@ -77,6 +80,7 @@ final class GroupOffsets {
 
     void release(Partition partition) {
         ownership.release(owned.remove(partition).holding);
+        application.released(partition);
     }
 
     private void fetch(Owned during, Partition partition, PartitionReader reader) {
@@ -110,7 +114,7 @@ final class GroupOffsets {
             progress.merge(partition, offset, Math::max);
             if (during == owned.get(partition)) {
                 during.committed = offset;
-                reader.start(Math.max(0, offset));
+                application.start(partition, offset, reader, () -> during == owned.get(partition));
             }
         });
     }
@@ -133,7 +137,7 @@ final class GroupOffsets {
     void commit(Partition partition, PartitionReader reader, Consumer<ErrorCode> failed) {
         long offset = reader.position();
         Owned during = owned.get(partition);
-        if (offset <= during.committed || !reader.isRunning() || during.committing) {
+        if (offset <= during.committed || !reader.isRunning() || during.committing || !application.commits(partition)) {
             return;
         }
         during.committing = true;
@@ -162,6 +166,7 @@ final class GroupOffsets {
             if (error == ErrorCode.NONE) {
                 history.add(new Event.CommitAcknowledged(group, partition, offset, since));
                 ownership.committed(during.holding, sent);
+                application.committed(partition);
                 progress.merge(partition, offset, Math::max);
             }
             if (during == owned.get(partition)) {

@@ -49,7 +49,8 @@ public final class GroupWorkload implements Workload {
             Ownership ownership,
             History history,
             Oracle oracle,
-            int brokers) {}
+            int brokers,
+            GroupApplication application) {}
 
     private final String group;
     private final List<String> topics;
@@ -80,7 +81,8 @@ public final class GroupWorkload implements Workload {
         SimClient first = clients.apply(group + 1);
         SimClient second = clients.apply(group + 2);
         Ownership ownership = new Ownership(first.world(), protocols == Protocols.CONSUMER);
-        Shared shared = new Shared(group, topics, partitions, progress, ownership, history, oracle, brokers);
+        Shared shared = new Shared(
+                group, topics, partitions, progress, ownership, history, oracle, brokers, GroupApplication.PLAIN);
         pauser = new GroupPauser(clients.apply(group + "-pauser"), shared);
         members.add(
                 protocols == Protocols.CONSUMER

@@ -36,7 +36,7 @@ public record DeadLetter(
     public record Origin(TopicPartition partition, long offset) {}
 
     /** Returns nothing for a record that is no letter of this group. */
-    static Optional<DeadLetter> of(String group, TopicPartition partition, Record record) {
+    public static Optional<DeadLetter> of(String group, TopicPartition partition, Record record) {
         if (!header(record, DeadLetterHeaders.GROUP).equals(group)) {
             return Optional.empty();
         }

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Recognizes a letter that a new leader or a promoted standby wrote again. In doubt a letter counts as new, so that no job is lost. For one thread. */
-final class RecentLetters {
+public final class RecentLetters {
     private static final int MAX_LETTERS = 20_000;
     /** A later letter means that the job failed again, as after a seek. */
     private static final Duration MAX_GAP = Duration.ofMinutes(10);
@@ -27,7 +27,7 @@ final class RecentLetters {
 
     private final Map<Key, Long> timestamps = new LinkedHashMap<>();
 
-    void add(DeadLetter letter) {
+    public void add(DeadLetter letter) {
         timestamps.put(Key.of(letter), letter.timestamp());
         if (timestamps.size() > MAX_LETTERS) {
             timestamps.remove(timestamps.keySet().iterator().next());
@@ -35,7 +35,7 @@ final class RecentLetters {
     }
 
     /** Without a checksum, an original that is newer than the earlier letter belongs to a re-created topic. */
-    boolean includes(DeadLetter letter, @Nullable Record original) {
+    public boolean includes(DeadLetter letter, @Nullable Record original) {
         Long earlier = timestamps.get(Key.of(letter));
         return earlier != null
                 && letter.timestamp() - earlier <= MAX_GAP.toMillis()

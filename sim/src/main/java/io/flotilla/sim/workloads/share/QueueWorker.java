@@ -1,4 +1,4 @@
-package io.flotilla.sim.ledger;
+package io.flotilla.sim.workloads.share;
 
 import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.CoordinatorCalls;
@@ -17,50 +17,86 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
-/** A share group member that works off the results, a few at a time. Some jobs fail once, and wait in backoff while it finishes later ones. On its client's loop. */
-final class QueueWorker {
-    private static final Partition JOBS = Ledger.RESULTS;
+/** A share group member that works off one partition's jobs, a few at a time. On its client's loop. */
+@NullMarked
+public final class QueueWorker {
     private static final int TIMEOUT_MS = 2_500;
     private static final int PAUSE_MS = 200;
     private static final int MAX_RECORDS = 30;
-    private static final List<Byte> ACCEPT = List.of((byte) 1);
-    private static final List<Byte> RELEASE = List.of((byte) 2);
-    private static final int ONE_FAILURE_IN = 8;
 
-    private final SimClient client;
-    private final Directory directory;
-    private final CoordinatorCalls coordinator;
-    private final Consumed consumed;
+    /** How a worker acknowledges a job. */
+    public enum Outcome {
+        ACCEPT(1),
+        RELEASE(2),
+        REJECT(3);
 
-    /** The acknowledgements for one response, and the keys of the jobs that they accept. */
-    private record Answers(List<AcknowledgementBatch> batches, List<String> accepted) {
+        private final byte type;
+
+        Outcome(int type) {
+            this.type = (byte) type;
+        }
+    }
+
+    /** @param count how often the broker has delivered the job, this time included */
+    public record Delivery(String key, Partition partition, long offset, int count) {}
+
+    /** The application. */
+    public interface Jobs {
+        Outcome work(Delivery job);
+
+        /** The broker has confirmed that the job is accepted. */
+        void finished(Delivery job);
+    }
+
+    /** The acknowledgements for one response, and the jobs that they accept. */
+    private record Answers(List<AcknowledgementBatch> batches, List<Delivery> accepted) {
         Answers() {
             this(new ArrayList<>(), new ArrayList<>());
         }
     }
 
-    QueueWorker(SimClient client, int brokers, Consumed consumed) {
+    private final SimClient client;
+    private final Directory directory;
+    private final CoordinatorCalls coordinator;
+    private final String group;
+    private final List<String> topics;
+    private final Partition source;
+    private final Jobs jobs;
+    private boolean subscribed;
+
+    /** It subscribes to {@code topics}, and fetches from {@code source} once that exists, whatever its assignment. */
+    public QueueWorker(SimClient client, int brokers, String group, List<String> topics, Partition source, Jobs jobs) {
         this.client = client;
         this.directory = new Directory(client, brokers);
-        this.coordinator = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, Ledger.QUEUE);
-        this.consumed = consumed;
+        this.coordinator = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, group);
+        this.group = group;
+        this.topics = topics;
+        this.source = source;
+        this.jobs = jobs;
     }
 
-    void start() {
+    public void start() {
         client.after(0, () -> heartbeat(0));
         openSession();
     }
 
+    /** Whether the coordinator has ever accepted its subscription. */
+    public boolean hasSubscribed() {
+        return subscribed;
+    }
+
     private void heartbeat(int epoch) {
         var request = ShareGroupHeartbeatRequest.builder()
-                .groupId(Ledger.QUEUE)
+                .groupId(group)
                 .memberId(client.name())
                 .memberEpoch(epoch)
-                .subscribedTopicNames(List.of(JOBS.topic()))
+                .subscribedTopicNames(topics)
                 .build();
         coordinator.call(
                 request, 1, ShareGroupHeartbeatResponse.class, ShareGroupHeartbeatResponse::errorCode, answer -> {
+                    subscribed |= answer.error() == ErrorCode.NONE;
                     int next =
                             answer.error() == ErrorCode.NONE ? answer.response().memberEpoch() : 0;
                     client.after(Math.max(PAUSE_MS, answer.response().heartbeatIntervalMs()), () -> heartbeat(next));
@@ -72,13 +108,13 @@ final class QueueWorker {
     }
 
     private void fetch(int epoch, Answers done) {
-        if (!directory.knows(JOBS)) {
+        if (!directory.knows(source)) {
             openSession();
             return;
         }
-        var partition = new ShareFetchRequest.Partition(JOBS.number(), done.batches());
+        var partition = new ShareFetchRequest.Partition(source.number(), done.batches());
         var request = ShareFetchRequest.builder()
-                .groupId(Ledger.QUEUE)
+                .groupId(group)
                 .memberId(client.name())
                 .shareSessionEpoch(epoch)
                 .maxWaitMs(PAUSE_MS)
@@ -86,18 +122,18 @@ final class QueueWorker {
                 .maxBytes(Integer.MAX_VALUE)
                 .maxRecords(MAX_RECORDS)
                 .batchSize(MAX_RECORDS)
-                .topics(List.of(new ShareFetchRequest.Topic(directory.topicId(JOBS.topic()), List.of(partition))))
+                .topics(List.of(new ShareFetchRequest.Topic(directory.topicId(source.topic()), List.of(partition))))
                 .build();
-        client.call(directory.leader(JOBS), request, ShareFetchResponse.class, TIMEOUT_MS, response -> {
+        client.call(directory.leader(source), request, ShareFetchResponse.class, TIMEOUT_MS, response -> {
             if (response == null
                     || response.errorCode() != ErrorCode.NONE.code()
                     || partitions(response).anyMatch(answer -> answer.errorCode() != ErrorCode.NONE.code())) {
-                directory.forget(JOBS);
+                directory.forget(source);
                 openSession();
             } else {
                 // A response may leave out a partition that has no news.
                 if (partitions(response).allMatch(answer -> answer.acknowledgeErrorCode() == ErrorCode.NONE.code())) {
-                    consumed.finished.addAll(done.accepted());
+                    done.accepted().forEach(jobs::finished);
                 }
                 Answers next = new Answers();
                 partitions(response).forEach(answer -> work(answer, next));
@@ -120,16 +156,16 @@ final class QueueWorker {
         }
         for (var range : answer.acquiredRecords()) {
             for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
-                String job = keys.get(offset);
-                if (consumed.finished.contains(job)) {
-                    consumed.repeated.add(job);
+                String key = keys.get(offset);
+                Outcome outcome = Outcome.ACCEPT;
+                if (key != null) {
+                    Delivery job = new Delivery(key, source, offset, range.deliveryCount());
+                    outcome = jobs.work(job);
+                    if (outcome == Outcome.ACCEPT) {
+                        answers.accepted().add(job);
+                    }
                 }
-                boolean fails = job != null && range.deliveryCount() == 1 && job.hashCode() % ONE_FAILURE_IN == 0;
-                if (job != null && !fails) {
-                    consumed.worked.add(job);
-                    answers.accepted().add(job);
-                }
-                answers.batches().add(new AcknowledgementBatch(offset, offset, fails ? RELEASE : ACCEPT));
+                answers.batches().add(new AcknowledgementBatch(offset, offset, List.of(outcome.type)));
             }
         }
     }

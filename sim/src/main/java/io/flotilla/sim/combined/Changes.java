@@ -1,0 +1,202 @@
+package io.flotilla.sim.combined;
+
+import io.flotilla.check.Partition;
+import io.flotilla.sim.combined.CombinedPlan.Step;
+import io.flotilla.sim.combined.GroupAudit.Pause;
+import io.flotilla.sim.ledger.Ledger;
+import io.flotilla.sim.workloads.ConfigRequests;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The operator's changes to topics, groups and applications. Each starts at a random moment, so they overlap each other and the faults. */
+final class Changes {
+    /** How many partitions the events gain. */
+    static final int ADDED_EVENTS = 2;
+
+    private static final int MIN_PAUSE_MS = 800;
+    private static final int MAX_PAUSE_MS = 2_500;
+    private static final int MAX_DOWNTIME_MS = 2_000;
+    private static final int TRIMS = 2;
+
+    private final Stage stage;
+    private final CombinedPlan plan;
+    private final Shop shop;
+    private final BackupCheck backups;
+    private final Outages outages;
+    private final int periodMs;
+    private final RandomGenerator random;
+    private final List<String> unfinished = new ArrayList<>();
+    private int admins;
+
+    /** @param periodMs the time in which the changes start */
+    Changes(Stage stage, Shop shop, BackupCheck backups, Outages outages, int periodMs) {
+        this.stage = stage;
+        this.plan = stage.plan();
+        this.shop = shop;
+        this.backups = backups;
+        this.outages = outages;
+        this.periodMs = periodMs;
+        this.random = stage.world().newRandom();
+    }
+
+    /** One change, which calls {@code done} when it is complete. */
+    private interface Change {
+        void run(Admin admin, Runnable done);
+    }
+
+    void start() {
+        if (plan.has(Step.GROWTH)) {
+            schedule("the growth of the events", this::growEvents);
+            schedule("the growth of the tasks", (admin, done) -> grow(admin, Shop.TASKS, 1, done));
+        }
+        if (plan.has(Step.NEW_TOPICS)) {
+            Stream.of(Shop.NEW_EVENTS, Shop.NEW_TASKS).forEach(this::create);
+        }
+        for (int i = 0; plan.has(Step.TRIMS) && i < TRIMS; i++) {
+            Stream.of(Shop.EVENTS, Shop.TASKS).forEach(this::trim);
+        }
+        if (plan.has(Step.LATE_STORE)) {
+            Stream.concat(Ledger.PARTITIONS.stream().map(Partition::topic), Stream.of(Shop.EVENTS, Shop.TASKS))
+                    .distinct()
+                    .forEach(this::save);
+        }
+        if (plan.has(Step.PAUSES) || plan.has(Step.ADMIN_PAUSES)) {
+            // No two pauses of a group overlap.
+            shop.groups().stream()
+                    .filter(group -> group.commits() != Commits.NEVER || !plan.has(Step.CRASH_AT_GROWTH))
+                    .forEach(this::pause);
+            Stream.of(Shop.QUEUE, Ledger.QUEUE).forEach(this::pauseQueue);
+        }
+        if (plan.has(Step.CLIENT_RESTARTS)) {
+            shop.groups().forEach(group -> atSomeMoment(group::restart));
+            atSomeMoment(downtimeMs -> shop.queue().restartOne(random, downtimeMs));
+        }
+    }
+
+    /** Describes the changes that are not complete. */
+    List<String> unfinished() {
+        return Collections.unmodifiableList(unfinished);
+    }
+
+    /** Resumes all groups again, because a request that timed out may have paused one since. */
+    void resumeAll() {
+        Stream.concat(shop.groups().stream().map(ShopGroup::name), Stream.of(Shop.QUEUE, Ledger.QUEUE))
+                .forEach(group -> run(
+                        "resuming " + group, 0, (admin, done) -> new PauseCommand(admin, group, 0).set(false, done)));
+    }
+
+    private void growEvents(Admin admin, Runnable done) {
+        if (!plan.has(Step.CRASH_AT_GROWTH)) {
+            grow(admin, Shop.EVENTS, ADDED_EVENTS, done);
+            return;
+        }
+        ShopGroup group = shop.group(Commits.NEVER);
+        PauseCommand pause = new PauseCommand(admin, group.name(), 0);
+        Runnable crashAndGrow = () -> {
+            stage.after(0, () -> outages.crashLeader(Shop.OFFSETS));
+            grow(
+                    admin,
+                    Shop.EVENTS,
+                    ADDED_EVENTS,
+                    () -> admin.client()
+                            .after(
+                                    MIN_PAUSE_MS,
+                                    () -> pause.set(false, () -> {
+                                        group.audit().pausing(null);
+                                        done.run();
+                                    })));
+        };
+        group.audit().pausing(Pause.ADMIN_API);
+        pause.set(true, () -> admin.client().after(MIN_PAUSE_MS, crashAndGrow));
+    }
+
+    private void grow(Admin admin, String topic, int added, Runnable done) {
+        int before = Shop.firstPartitions(topic).size();
+        IntStream.range(before, before + added)
+                .forEach(number -> shop.creating(new Partition(topic, number), PartitionKind.ADDED));
+        admin.grow(topic, before + added, done);
+    }
+
+    private void create(String topic) {
+        schedule("the creation of " + topic, (admin, done) -> {
+            shop.creating(new Partition(topic, 0), PartitionKind.NEW_TOPIC);
+            admin.create(topic, 1, plan.storeSettings(), done);
+        });
+    }
+
+    /** Sends what {@code Trim} sends. Most trims keep only the newest records, so that they pass a group that lags. */
+    private void trim(String topic) {
+        Partition partition = Shop.firstPartitions(topic).get(random.nextInt(4) == 0 ? 1 : 0);
+        schedule(
+                "a trim of " + partition,
+                (admin, done) -> admin.findEnds(partition, (start, end) -> {
+                    long below = Math.max(start, end - 1 - random.nextInt(3));
+                    shop.trimming(partition, below);
+                    admin.trim(partition, below, () -> {
+                        shop.trimmed(partition, below);
+                        done.run();
+                    });
+                }));
+    }
+
+    private void save(String topic) {
+        schedule(
+                "saving " + topic,
+                (admin, done) -> admin.configure(ConfigRequests.topic(topic, plan.storeSettings()), () -> {
+                    backups.savedLate(topic);
+                    done.run();
+                }));
+    }
+
+    private void pause(ShopGroup group) {
+        boolean byCommand = plan.has(Step.PAUSES) && (!plan.has(Step.ADMIN_PAUSES) || random.nextBoolean());
+        schedule("the pause of " + group.name(), (admin, done) -> {
+            List<Partition> existing = Stream.of(Shop.EVENTS, Shop.NEW_EVENTS)
+                    .flatMap(topic -> stage.oracle().partitions(topic).stream())
+                    .toList();
+            pauseOf(admin, group.name())
+                    .run(byCommand ? Pause.COMMAND : Pause.ADMIN_API, group.audit(), existing, done);
+        });
+    }
+
+    private void pauseQueue(String queue) {
+        schedule(
+                "the pause of " + queue,
+                (admin, done) -> pauseOf(admin, queue).run(() -> {
+                    stage.findings().reach(Reached.PAUSED_QUEUE);
+                    done.run();
+                }));
+    }
+
+    private PauseCommand pauseOf(Admin admin, String group) {
+        return new PauseCommand(admin, group, random.nextInt(MIN_PAUSE_MS, MAX_PAUSE_MS));
+    }
+
+    private void atSomeMoment(Consumer<Integer> restart) {
+        stage.after(random.nextInt(periodMs), () -> restart.accept(random.nextInt(MAX_DOWNTIME_MS)));
+    }
+
+    private void schedule(String name, Change change) {
+        run(name, random.nextInt(periodMs), change);
+    }
+
+    /** Each change is a process of its own, as a command is. */
+    private void run(String name, int delayMs, Change change) {
+        String problem = name + " does not end";
+        Admin admin = new Admin(stage.newClient("admin" + ++admins));
+        unfinished.add(problem);
+        admin.client().after(delayMs, () -> {
+            stage.world().note(name + " begins");
+            change.run(admin, () -> {
+                stage.world().note(name + " is complete");
+                unfinished.remove(problem);
+                admin.client().close();
+            });
+        });
+    }
+}

@@ -1,0 +1,22 @@
+package io.flotilla.sim.combined;
+
+/** What took effect in a run. A test that never reaches one of these proves nothing about it. */
+public enum Reached {
+    READ_ADDED_PARTITION,
+    READ_NEW_TOPIC,
+    RESUMED_AFTER_PAUSE,
+    RESUMED_AFTER_ADMIN_PAUSE,
+    PAUSED_QUEUE,
+    RESTARTED_CLIENT,
+    TRIMMED,
+    EXPIRED,
+    REDROVE_EXHAUSTED_JOB,
+    REDROVE_REJECTED_JOB,
+    INTERRUPTED_REDRIVE,
+    SKIPPED_REPEATED_LETTER,
+    TIERED,
+    BACKED_UP_LATE,
+    SAVED_LETTERS,
+    STOPPED_CLEANLY,
+    SAVED_CUT
+}
