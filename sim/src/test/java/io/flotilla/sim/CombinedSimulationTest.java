@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.sim.CombinedSimulation.Outcome;
 import io.flotilla.sim.combined.CombinedPlan;
+import io.flotilla.sim.combined.CombinedPlan.Retention;
+import io.flotilla.sim.combined.CombinedPlan.Step;
+import io.flotilla.sim.combined.CombinedPlan.Store;
 import io.flotilla.sim.combined.Reached;
+import io.flotilla.sim.world.Excuse;
 import io.flotilla.sim.world.Variant;
 import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +33,7 @@ class CombinedSimulationTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final int COUNT = Integer.getInteger("flotilla.sim.combined", 2);
     private static final boolean TRACE = Boolean.getBoolean("flotilla.sim.trace");
+    private static final int MAX_SEEDS = 100;
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
@@ -48,6 +57,42 @@ class CombinedSimulationTest {
                         .filter(result -> !result.passed())
                         .map(CombinedSimulationTest::describe))
                 .isEmpty();
+    }
+
+    @Test
+    void seedsReachEveryFeatureAndKnownFault() {
+        Set<Object> missing = new LinkedHashSet<>(List.of(Reached.values()));
+        Stream.of(Excuse.values()).filter(Excuse::isKnownFault).forEach(missing::add);
+        for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
+            Outcome outcome = play(seed, planFor(missing.iterator().next()));
+            assertThat(outcome.result().failure()).as("seed %d", seed).isNull();
+            missing.removeAll(outcome.reached());
+            missing.removeAll(outcome.result().excuses());
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    /** Returns a plan that is likely to reach a goal, and many others with it. */
+    private static CombinedPlan planFor(Object goal) {
+        Set<Step> steps = EnumSet.complementOf(
+                EnumSet.of(Step.FAULTS, Step.ADMIN_PAUSES, Step.CRASH_AT_GROWTH, Step.STOPPED_GROUPS, Step.LONG_REST));
+        switch (goal) {
+            case Reached.RESUMED_AFTER_ADMIN_PAUSE, Excuse.ADMIN_PAUSE ->
+                steps = EnumSet.of(Step.ADMIN_PAUSES, Step.GROWTH, Step.STOPPED_GROUPS);
+            case Reached.SAVED_LETTERS, Excuse.LETTER_OUTLIVES_TRIM -> steps = EnumSet.of(Step.TRIMS);
+            case Reached.SKIPPED_REPEATED_LETTER, Excuse.REDRIVEN_TWICE ->
+                steps = EnumSet.of(Step.CRASH_AFTER_LETTER, Step.INTERRUPTED_REDRIVES);
+            case Excuse.LATE_START -> steps = EnumSet.of(Step.GROWTH, Step.CRASH_AT_GROWTH);
+            case Excuse.GROWTH_FILLS_POOL -> steps = EnumSet.of(Step.GROWTH, Step.STOPPED_GROUPS);
+            case Excuse.REREAD_AFTER_PAUSE -> steps = EnumSet.of(Step.PAUSES, Step.CLIENT_RESTARTS);
+            default -> {}
+        }
+        return new CombinedPlan(
+                steps,
+                goal == Excuse.DISTANT_CUT ? 80 : 1,
+                goal == Reached.TIERED ? Store.TIERS : Store.BACKUPS,
+                goal == Excuse.DELAY_OUTLASTS_JOB ? Retention.SHORTER_THAN_DELAY : Retention.HELD,
+                goal == Reached.REDROVE_REJECTED_JOB || goal == Excuse.OVERSIZED_LETTER);
     }
 
     /** Prints each result at once, so that a long run shows its progress. */

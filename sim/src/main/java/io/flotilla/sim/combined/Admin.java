@@ -105,7 +105,7 @@ final class Admin {
                         .flatMap(each -> PlainRequests.commit(group, each.getKey(), each.getValue()).topics().stream())
                         .toList())
                 .build();
-        coordinator(group)
+        new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, group)
                 .call(
                         request,
                         PlainRequests.COMMIT_VERSION,
@@ -115,11 +115,7 @@ final class Admin {
                                 .filter(code -> code != ErrorCode.NONE.code())
                                 .findFirst()
                                 .orElse(ErrorCode.NONE.code()),
-                        answer -> proceed(request, answer.error(), done, done));
-    }
-
-    CoordinatorCalls coordinator(String group) {
-        return new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, group);
+                        answer -> proceed(request, answer.error(), done, () -> commit(group, memberId, offsets, done)));
     }
 
     void findEnds(Partition partition, OffsetQuery.Ends found) {

@@ -18,8 +18,8 @@ import java.util.UUID;
 
 /** Reads the object store as a restore would: it must have each saved topic's records and dead letters, and a recent cut. */
 final class BackupCheck {
-    /** From this round trip on, the steps of a cut can outlast its hold. */
-    private static final int DISTANT_MS = 40;
+    /** At this round trip, the steps of a cut outlast its hold. */
+    private static final int DISTANT_MS = 80;
 
     private final Stage stage;
     private final CombinedPlan plan;
@@ -33,8 +33,9 @@ final class BackupCheck {
     /** A broker has confirmed that a topic is saved from now on. */
     void savedLate(String topic) {
         if (topic.equals(Shop.TASKS)) {
-            lettersPrecedeBackup =
-                    !stage.oracle().partitions(Shop.lettersOf(topic).topic()).isEmpty();
+            String letters = Shop.lettersOf(topic).topic();
+            lettersPrecedeBackup = stage.cluster().running().stream()
+                    .anyMatch(broker -> broker.broker().image().topic(letters) != null);
         }
     }
 

@@ -8,7 +8,7 @@ import io.flotilla.sim.workloads.ConfigRequests;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -177,7 +177,7 @@ final class Changes {
         return new PauseCommand(admin, group, random.nextInt(MIN_PAUSE_MS, MAX_PAUSE_MS));
     }
 
-    private void atSomeMoment(Consumer<Integer> restart) {
+    private void atSomeMoment(IntConsumer restart) {
         stage.after(random.nextInt(periodMs), () -> restart.accept(random.nextInt(MAX_DOWNTIME_MS)));
     }
 
