@@ -57,14 +57,8 @@ public record CombinedPlan(
 
     /** How the topics are saved. */
     public enum Store {
-        TIERS(Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "segment.ms", "1000")),
-        BACKUPS(Map.of("backup.enable", "true"));
-
-        private final Map<String, String> settings;
-
-        Store(Map<String, String> settings) {
-            this.settings = settings;
-        }
+        TIERS,
+        BACKUPS
     }
 
     /** What retention does to the shop's first topics. */
@@ -125,12 +119,15 @@ public record CombinedPlan(
 
     /** Returns the settings with which any topic starts. */
     public Map<String, String> firstSettings() {
-        return has(Step.LATE_STORE) ? Map.of("backup.enable", "false") : store.settings;
+        return has(Step.LATE_STORE) ? Map.of("backup.enable", "false") : storeSettings();
     }
 
     /** Returns the settings that save a topic. */
     Map<String, String> storeSettings() {
-        return store.settings;
+        return switch (store) {
+            case TIERS -> Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "segment.ms", "1000");
+            case BACKUPS -> Map.of("backup.enable", "true");
+        };
     }
 
     /** Returns the settings with which a topic of the shop starts. */

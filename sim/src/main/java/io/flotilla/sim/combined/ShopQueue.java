@@ -10,11 +10,11 @@ import java.util.random.RandomGenerator;
 
 /** The workers of the shop's queue, one for each partition. */
 final class ShopQueue {
-    private record Process(SimClient client, QueueWorker worker) {}
+    private record Running(SimClient client, QueueWorker worker) {}
 
     private final Stage stage;
     private final JobAudit audit;
-    private final Map<Partition, Process> processes = new TreeMap<>();
+    private final Map<Partition, Running> processes = new TreeMap<>();
     private int started;
 
     ShopQueue(Stage stage, JobAudit audit) {
@@ -27,7 +27,7 @@ final class ShopQueue {
         SimClient client = stage.newClient("worker" + ++started);
         var worker = new QueueWorker(
                 client, CombinedPlan.BROKERS, Shop.QUEUE, List.of(Shop.TASKS, Shop.NEW_TASKS), partition, audit);
-        processes.put(partition, new Process(client, worker));
+        processes.put(partition, new Running(client, worker));
         client.after(delayMs, worker::start);
     }
 

@@ -39,7 +39,7 @@ public final class QueueWorker {
         }
     }
 
-    /** @param count how often the broker has delivered the job, this time included */
+    /** A job that the broker has delivered {@code count} times, this one included. */
     public record Delivery(String key, Partition partition, long offset, int count) {}
 
     /** The application. */
