@@ -59,6 +59,9 @@ public final class RestoreSimulation {
     /** The oldest snapshot may predate the added partition, which then needs a forced recovery. */
     private boolean mayLackPartition;
 
+    /** A snapshot has a replica that was still joining. It looks like one that has lost its disk, and needs a forced recovery too. */
+    private boolean hasJoiningReplica;
+
     private RestoreSimulation(SimOptions options, Variant variant, RestorePlan plan) {
         this.world = new SimWorld(options.seed(), new Trace(options.readable()));
         SimNetwork network = new SimNetwork(world);
@@ -170,6 +173,7 @@ public final class RestoreSimulation {
             world.note("a snapshot of " + broker.name());
             copies.add(cluster.snapshot(broker));
             for (Replica replica : broker.broker().replicas().all()) {
+                hasJoiningReplica |= !replica.quorum().trust().votes();
                 long end = replica.log().offsetAfter(replica.quorum().status().durableIndex());
                 ledger.acknowledged().stream()
                         .filter(record -> record.offset() < end
@@ -211,7 +215,7 @@ public final class RestoreSimulation {
             broker.start();
             operator.pass(random.nextInt(random.nextBoolean() ? 10 : 3_000));
         }
-        if (plan.copies() == Copies.CLOSE_SNAPSHOTS || mayLackPartition) {
+        if (plan.copies() == Copies.CLOSE_SNAPSHOTS || mayLackPartition || hasJoiningReplica) {
             operator.healByHand(histories -> histories.get(0));
             operator.pass(2_000); // A broker exits if it learns of its rollback late.
             operator.healByHand(histories -> histories.get(0));
