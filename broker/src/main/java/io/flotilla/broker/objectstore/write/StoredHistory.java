@@ -135,12 +135,16 @@ record StoredHistory(
                 : Stream.empty();
     }
 
-    /** A manifest also loses objects when tiering is switched off, but then it is the later one, and so are their replacements. */
-    private boolean isForeign(RemoteObject theirs, Manifest own) {
+    /**
+     * A manifest also loses objects when tiering is switched off, but then it is the later one, and so are their replacements. Clocks can
+     * go back, so the times alone prove nothing unless a restore has left a second history in the store.
+     */
+    boolean isForeign(RemoteObject theirs, Manifest own) {
+        boolean isLater = tiered.manifest().index() > own.index();
         return own.find(theirs.endOffset() - 1)
-                .map(ours -> !ours.equals(theirs) && ours.uploadedMs() < theirs.uploadedMs())
-                .orElse(theirs.endOffset() > own.endOffset()
-                        && tiered.manifest().index() > own.index());
+                .map(ours ->
+                        !ours.equals(theirs) && ours.uploadedMs() < theirs.uploadedMs() && (isLater || !kept.isEmpty()))
+                .orElse(theirs.endOffset() > own.endOffset() && isLater);
     }
 
     /** Likewise for the copy. It stays foreign if a leader kept it and then failed to replace it. */
