@@ -1,6 +1,6 @@
 package io.flotilla.log.remote;
 
-import java.util.Locale;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -77,6 +77,13 @@ public record ObjectName(long baseOffset, long endOffset, int term, long nonce) 
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%020d-%020d-%d-%016x.records", baseOffset, endOffset, term, nonce);
+        // Sweeps and audits name every object of a partition, and String.format would take most of their time.
+        return padded(baseOffset) + "-" + padded(endOffset) + "-" + term + "-"
+                + HexFormat.of().toHexDigits(nonce) + ".records";
+    }
+
+    private static String padded(long offset) {
+        String digits = Long.toString(offset);
+        return "0".repeat(20 - digits.length()) + digits;
     }
 }

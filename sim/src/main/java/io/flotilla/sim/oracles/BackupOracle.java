@@ -123,7 +123,7 @@ final class BackupOracle {
                 key -> live().filter(truth -> key.startsWith(truth.listPrefix)).forEach(this::checkSave));
         store.beforeDelete(key -> {
             if (live().filter(truth -> key.startsWith(truth.objectPrefix))
-                    .flatMap(BackupOracle::keys)
+                    .flatMap(BackupOracle::savedKeys)
                     .anyMatch(key::equals)) {
                 world.fail("object " + key + " is deleted, but a restore needs it", null);
             }
@@ -137,7 +137,7 @@ final class BackupOracle {
                 .filter(truth -> !deletedTopics.contains(truth.origin.topicId()));
     }
 
-    private static Stream<String> keys(Truth truth) {
+    private static Stream<String> savedKeys(Truth truth) {
         return truth.saved.objects().stream().map(RemoteObject::copyKey);
     }
 
@@ -245,15 +245,24 @@ final class BackupOracle {
         }
     }
 
-    /** Returns what a replica's backup still lacks at rest, or null. Takes the objects that it needs out of {@code orphans}. */
+    /** Returns the objects that a replica's backup needs. */
+    Stream<String> keys(Replica replica) {
+        return Stream.ofNullable(copiedTruth(replica)).flatMap(BackupOracle::savedKeys);
+    }
+
+    private @Nullable Truth copiedTruth(Replica replica) {
+        return BackupMode.of(replica.log().id().topic(), replica.config().tiering()) == BackupMode.COPIED
+                ? truths.get(oracle.historyOf(replica))
+                : null;
+    }
+
+    /** Returns what a replica's backup still lacks at rest, or null. */
     @Nullable
-    String unfinished(Replica replica, Set<String> orphans) {
-        Truth truth = truths.get(oracle.historyOf(replica));
-        if (truth == null
-                || BackupMode.of(replica.log().id().topic(), replica.config().tiering()) != BackupMode.COPIED) {
+    String unfinished(Replica replica) {
+        Truth truth = copiedTruth(replica);
+        if (truth == null) {
             return null;
         }
-        keys(truth).forEach(orphans::remove);
         return truth.saved.endOffset() < replica.lastStableOffset()
                         || truth.saved.startOffset() < replica.logStartOffset()
                 ? "the backup of " + truth.name + " has offsets " + truth.saved.startOffset() + " to "

@@ -43,6 +43,7 @@ public final class TierOracle {
     /** By key, the event in which the store deleted an object. */
     private final Map<String, Long> deletedAt = new HashMap<>();
 
+    private boolean hasSuperseded;
     private long merges;
 
     /** The merged objects by folder since the cluster first came to rest; null before that. */
@@ -136,6 +137,7 @@ public final class TierOracle {
     }
 
     private void notePut(String key) {
+        hasSuperseded |= key.contains("superseded");
         String folder = folderOf(key);
         ObjectName name = ObjectName.parse(key.substring(folder.length())).orElse(null);
         if (name != null && isMerged(folder, name)) {
@@ -203,18 +205,16 @@ public final class TierOracle {
 
     /** What is not as it should be in a cluster at rest, in words, or null. */
     public @Nullable String unfinished(List<SimBroker> brokers) {
-        if (store.objects().keySet().stream().anyMatch(key -> key.contains("superseded"))) {
+        if (hasSuperseded) {
             return "a leader has taken its own history for another one, and superseded it";
         }
-        SortedSet<String> orphans = new TreeSet<>(store.objects().keySet());
-        orphans.removeIf(key -> !key.endsWith(".records"));
         for (SimBroker machine : brokers) {
             if (!machine.broker().image().remoteDeletions().isEmpty()) {
                 return "the objects of deleted topics are still to be deleted";
             }
             for (Replica replica : machine.broker().replicas().all()) {
                 PartitionLog log = replica.log();
-                String unsaved = backups.unfinished(replica, orphans);
+                String unsaved = backups.unfinished(replica);
                 if (unsaved != null) {
                     return unsaved;
                 } else if (replica.config().tiering().uploads() && log.tiering().canUpload()) {
@@ -223,15 +223,28 @@ public final class TierOracle {
                 } else if (!log.tiering().expiredObjects().isEmpty()) {
                     return replica.name() + " still has expired objects";
                 }
-                log.manifest().objects().forEach(object -> orphans.remove(object.key()));
             }
         }
         if (store.hasLateChanges()) {
             return "the store has yet to carry out calls that timed out";
         }
+        Set<String> orphans = orphans(brokers);
         Map<String, List<ObjectName>> merged = lateMerges == null ? new HashMap<>() : lateMerges;
         lateMerges = merged;
         orphans.removeIf(key -> world.excuse(Excuse.MERGE_SOURCE, isReplacedBy(merged, key)));
         return orphans.isEmpty() ? erasure.unfinished(brokers) : "no manifest names " + orphans;
+    }
+
+    /** Returns the objects that no manifest and no backup names. */
+    private Set<String> orphans(List<SimBroker> brokers) {
+        SortedSet<String> orphans = new TreeSet<>(store.objects().keySet());
+        orphans.removeIf(key -> !key.endsWith(".records"));
+        for (SimBroker machine : brokers) {
+            for (Replica replica : machine.broker().replicas().all()) {
+                backups.keys(replica).forEach(orphans::remove);
+                replica.log().manifest().objects().forEach(object -> orphans.remove(object.key()));
+            }
+        }
+        return orphans;
     }
 }
