@@ -71,9 +71,5 @@ public final class CombinedSimulation {
         operator.heal();
         run.check();
         run.stop();
-        // No event follows the last checks, so nothing else would throw their failure.
-        if (world.failure() != null) {
-            throw world.failure();
-        }
     }
 }

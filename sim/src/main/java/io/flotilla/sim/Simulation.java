@@ -209,7 +209,8 @@ public final class Simulation {
         BrokerLogs logs = world.trace().isReadable() ? new BrokerLogs(world) : null;
         try {
             play.run();
-            return null;
+            // No event follows a run's last checks, so nothing has thrown their failure.
+            return world.failure();
         } catch (RuntimeException e) {
             if (world.trace().isReadable()) {
                 clusters.forEach(cluster ->

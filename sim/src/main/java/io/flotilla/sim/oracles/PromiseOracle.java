@@ -145,12 +145,16 @@ final class PromiseOracle {
     Map<PartitionId, Promised> of(SimBroker machine) {
         Map<PartitionId, Promised> held = new HashMap<>();
         promised.forEach((key, promises) -> {
-            if (key.broker() == machine.id() && promises.loss == null) {
+            if (key.broker() == machine.id() && promises.loss == null && !hasMovedAway(machine, key.partition())) {
                 promises.dropReleased();
                 held.put(key.partition(), new Promised(promises.entry, promises.vote, promises.incarnation));
             }
         });
         return held;
+    }
+
+    private static boolean hasMovedAway(SimBroker machine, PartitionId partition) {
+        return machine.isReady() && machine.broker().replicas().get(partition) == null;
     }
 
     /** Releases a stopped broker from the promises that its restored volume lacks. */
