@@ -12,7 +12,6 @@
 @template.groups.frame(visit = visit, group = group, content = @`
   <div class="stack" id="offsets" data-live="3000">
     @template.groups.verdict(verdict = model.verdict())
-    @for(var loss : model.expired())<p class="notice warn">${loss.note()}</p>@endfor
     <dl class="stats">
       <div><dt>Lag</dt><dd>${GroupPages.lag(group)}</dd></div>
       @if(group.type() != GroupType.SHARE)<div><dt>Oldest unread</dt><dd>${GroupPages.age(group.ageMs())}</dd></div>@endif

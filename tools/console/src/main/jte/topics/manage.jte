@@ -35,7 +35,7 @@
           <section class="card">
             <header><h2>Trim</h2></header>
             @template.ui.form(visit = visit, action = path + "/trim", submit = "Preview", content = @`
-              <p class="muted">Deletes the oldest records for good, even those that a group holds. The topic and its offsets stay.</p>
+              <p class="muted">Deletes the oldest records for good, even those that a group holds. Groups that have not read them move to the first kept record.</p>
               <div class="fields">
                 <label>Records
                   <select name="records">

@@ -11,6 +11,8 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.sharestate.ShareOffsets;
+import io.flotilla.wire.message.RedriveGroups;
+import io.flotilla.wire.message.ReturnProgress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -53,6 +55,11 @@ public final class CommitReader {
         this.shareOffsets = shareOffsets;
         this.metadata = metadata;
         this.loop = loop;
+    }
+
+    /** Redrives and {@code mirror return} keep their own progress in groups, with which no application reads. */
+    static boolean isApplication(String group) {
+        return !RedriveGroups.includes(group) && !ReturnProgress.isKeptIn(group);
     }
 
     /** Lists the groups, the most recently used first. Completes on any thread. Fails while a group coordinator loads. */

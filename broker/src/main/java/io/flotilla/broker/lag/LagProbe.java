@@ -9,6 +9,7 @@ import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
+import io.flotilla.wire.message.MeasureLagResponse.Extent;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the leaders of partitions how far positions are behind. Any thread may call it; it works on one loop. */
@@ -155,6 +157,16 @@ public final class LagProbe {
 
     /** Returns the high watermarks of those partitions whose leaders answer. Any thread, any number at a time; reads no log. */
     public CompletableFuture<Map<PartitionId, Long>> highWatermarks(Set<PartitionId> partitions) {
+        return measureFromZero(partitions, Lag::records);
+    }
+
+    /** Likewise returns the bounds of their logs. */
+    CompletableFuture<Map<PartitionId, Extent>> extents(Set<PartitionId> partitions) {
+        return measureFromZero(partitions, Lag::extent);
+    }
+
+    private <T> CompletableFuture<Map<PartitionId, T>> measureFromZero(
+            Set<PartitionId> partitions, Function<Lag, T> figure) {
         Set<Position> starts = new LinkedHashSet<>();
         partitions.forEach(partition -> starts.add(new Position(partition, 0)));
         Map<Position, Lag> lags = new HashMap<>();
@@ -165,9 +177,9 @@ public final class LagProbe {
                                 led -> ask(led.getKey(), led.getValue(), 0, false, lags)),
                         loop)
                 .handle((done, failure) -> {
-                    Map<PartitionId, Long> ends = new HashMap<>();
-                    lags.forEach((start, lag) -> ends.put(start.partition(), lag.records()));
-                    return ends;
+                    Map<PartitionId, T> figures = new HashMap<>();
+                    lags.forEach((start, lag) -> figures.put(start.partition(), figure.apply(lag)));
+                    return figures;
                 });
     }
 

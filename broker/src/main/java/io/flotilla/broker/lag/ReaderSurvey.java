@@ -124,8 +124,8 @@ public final class ReaderSurvey implements PartitionReaders {
                     Collection<ListReadersResponse> all = responses.values();
                     if (all.size() < alive.size()
                             || all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
-                            || lacksLeader(TopicNames.CONSUMER_OFFSETS)
-                            || lacksLeader(TopicNames.SHARE_GROUP_STATE)) {
+                            || lacksLeader(view, TopicNames.CONSUMER_OFFSETS)
+                            || lacksLeader(view, TopicNames.SHARE_GROUP_STATE)) {
                         questions.forEach(this::warnOfUnknownReaders);
                     }
                     Map<PartitionId, Map<String, Long>> positions = new HashMap<>();
@@ -142,7 +142,7 @@ public final class ReaderSurvey implements PartitionReaders {
                 });
     }
 
-    private boolean lacksLeader(String topicName) {
+    static boolean lacksLeader(ClusterView view, String topicName) {
         TopicInfo topic = view.image().topic(topicName);
         return topic != null
                 && IntStream.range(0, topic.partitions())

@@ -72,7 +72,7 @@ record GroupFixture(Clients clients) {
         for (String protocol : PROTOCOLS) {
             assertThat(cli.out("group describe " + PAUSED + protocol)).containsPattern("The group is paus(ed|ing)");
         }
-        cli.out("topic trim " + JOBS + " --all");
+        cli.out("topic trim " + JOBS + " --all --ignore-groups");
         cli.out("group redrive " + WORKERS + " --yes --allow-duplicates");
         assertThat(clients.consumeAll(JOBS)).singleElement().satisfies(job -> {
             assertThat(job.value()).isEqualTo("job");

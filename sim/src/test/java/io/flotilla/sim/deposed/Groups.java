@@ -139,7 +139,7 @@ final class Groups implements Subject {
         return List.of(
                 new Probe<>(() -> PlainRequests.fetchOffset(READER, INPUT), PlainRequests::committedOffset, 1L, 2L),
                 new Probe<>(
-                        () -> new DescribeLagRequest(List.of(READER), INPUT.topic()),
+                        () -> new DescribeLagRequest(List.of(READER), INPUT.topic(), false),
                         response -> response.partitions().stream()
                                 .map(DescribeLagResponse.Partition::offset)
                                 .toList(),

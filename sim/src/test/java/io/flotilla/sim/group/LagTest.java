@@ -48,7 +48,7 @@ class LagTest {
     }
 
     private List<DescribeLagResponse.Partition> describe() {
-        return producer.ask(2, new DescribeLagRequest(List.of("g"), ""), 0, DescribeLagResponse.class)
+        return producer.ask(2, new DescribeLagRequest(List.of("g"), "", false), 0, DescribeLagResponse.class)
                 .partitions();
     }
 
@@ -179,7 +179,7 @@ class LagTest {
         }
         String requests = "flotilla_request_seconds_count{api=\"MeasureLag\"}";
         long before = MetricsTest.scrape(cluster, 4).get(requests);
-        var lags = producer.ask(2, new DescribeLagRequest(groups, ""), 0, DescribeLagResponse.class);
+        var lags = producer.ask(2, new DescribeLagRequest(groups, "", false), 0, DescribeLagResponse.class);
 
         assertThat(lags.partitions()).hasSize(20 * 16);
         assertThat(MetricsTest.scrape(cluster, 4).get(requests) - before).isEqualTo(2);

@@ -96,7 +96,7 @@ class RetentionHoldTest {
 
     private long expired(String group) {
         return producer
-                .ask(LEADER, new DescribeExpiredRequest(group), 0, DescribeExpiredResponse.class)
+                .ask(LEADER, new DescribeExpiredRequest(group, false), 0, DescribeExpiredResponse.class)
                 .topics()
                 .stream()
                 .mapToLong(DescribeExpiredResponse.Topic::records)

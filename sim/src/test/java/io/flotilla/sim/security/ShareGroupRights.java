@@ -56,9 +56,12 @@ final class ShareGroupRights {
                         topic(WRITE)),
                 row(
                         "DescribeLag",
-                        (topic, version) -> new DescribeLagRequest(List.of("idle-queue"), ""),
+                        (topic, version) -> new DescribeLagRequest(List.of("idle-queue"), "", false),
                         group(DESCRIBE)),
-                row("DescribeExpired", (topic, version) -> new DescribeExpiredRequest("idle-queue"), group(DESCRIBE)),
+                row(
+                        "DescribeExpired",
+                        (topic, version) -> new DescribeExpiredRequest("idle-queue", false),
+                        group(DESCRIBE)),
                 row(
                         "DescribeGroupPause",
                         (topic, version) -> new DescribeGroupPauseRequest("idle-queue"),

@@ -47,8 +47,8 @@ class ActionListTest {
             """;
 
     private static final String HARMLESS_ROUTES = """
-            # They add records, schemas, topics or partitions.
-            /topics, /topics/{topic}/partitions, /topics/{topic}/records, /topics/{topic}/records/{partition}/{offset}/republish
+            # They add records, schemas or topics.
+            /topics, /topics/{topic}/records, /topics/{topic}/records/{partition}/{offset}/republish
             /group/dead-letters, /schemas, /schemas/check
             # They remove a replica only once the others have its records.
             /rebalance, /topics/{topic}/partitions/{partition}/move, /topics/{topic}/partitions/{partition}/move/cancel

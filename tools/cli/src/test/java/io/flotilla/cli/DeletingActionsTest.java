@@ -165,6 +165,7 @@ class DeletingActionsTest {
                         "group seek --regex @-share --to-time 1d",
                         "skips about 2 records",
                         "group seek @-share --create share -t @ --to-start"),
+                new Action("topic alter @ -p 2", "with keys, unread by group @"),
                 new Action("group pause @-new", "has no offset in @-0"));
     }
 
@@ -188,6 +189,7 @@ class DeletingActionsTest {
         return Stream.of(
                 new Form("/topics/{topic}/delete", "", "/topics/@/manage", "Topic @ is deleted with about 4 records"),
                 new Form("/topics/{topic}/trim", "records=time&before=2999-01-01", null, "in the future"),
+                new Form("/topics/{topic}/partitions", "total=2", null, "with keys, unread by group @"),
                 new Form("/topics/{topic}/trim", "records=all", null, "The trim empties"),
                 new Form(
                         "/topics/{topic}/settings", "name=retention.ms&value=1d", null, "expires about 2 of 4 records"),

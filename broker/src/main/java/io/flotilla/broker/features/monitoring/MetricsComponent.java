@@ -15,6 +15,7 @@ import io.flotilla.broker.lag.GroupLag;
 import io.flotilla.broker.lag.GrouplessLag;
 import io.flotilla.broker.lag.LagProbe;
 import io.flotilla.broker.lag.MeasureLagHandler;
+import io.flotilla.broker.lag.OvertakenGroups;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.SeriesSource;
 import io.flotilla.broker.monitor.DescribeTrafficHandler;
@@ -34,7 +35,7 @@ public final class MetricsComponent implements Component {
     private final BrokerParts parts;
     private final SharePartitions shares;
     private final Tables tables;
-    private final ExpiredRecords expired;
+    private final DescribeExpiredHandler describeExpired;
     private final DescribeQueueHandler describeQueue;
     private final DescribeLagHandler describeLag;
     private final GrouplessLag groupless;
@@ -47,15 +48,15 @@ public final class MetricsComponent implements Component {
             SeriesSource mirrors,
             Tables tables,
             ExpiredRecords expired) {
-        this.expired = expired;
         this.tables = tables;
         this.parts = parts;
         this.shares = shares;
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
-        this.describeLag =
-                new DescribeLagHandler(commits, probe, parts.environment().clock());
+        this.describeLag = new DescribeLagHandler(
+                commits, probe, parts.view(), parts.environment().clock());
+        this.describeExpired = new DescribeExpiredHandler(expired, new OvertakenGroups(commits, probe, loop));
         this.describeQueue =
                 new DescribeQueueHandler(commits, probe, parts.environment().clock());
 
@@ -99,7 +100,7 @@ public final class MetricsComponent implements Component {
                 new MeasureLagHandler(parts.replicas(), shares),
                 describeQueue,
                 describeLag,
-                new DescribeExpiredHandler(expired),
+                describeExpired,
                 new DescribeTablesHandler(tables),
                 new DescribeTrafficHandler(
                         parts.metrics(),

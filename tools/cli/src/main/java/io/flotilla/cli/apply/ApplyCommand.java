@@ -88,6 +88,12 @@ public final class ApplyCommand implements Callable<Integer> {
             description = "Allow changes that take the right to manage ACLs from a principal.")
     private boolean allowsLockout;
 
+    @Option(
+            names = "--allow-key-split",
+            description =
+                    "Allow more partitions in a compacted topic with records, or while a group lags on records with keys.")
+    private boolean allowsKeySplit;
+
     @Option(names = "--json", description = Json.HELP)
     private boolean json;
 
@@ -115,6 +121,10 @@ public final class ApplyCommand implements Callable<Integer> {
                     SettingScope.TOPIC, plan.namesSetBy(Change.Step.CREATE_TOPIC, Change.Step.ALTER_SETTINGS));
             usage.warnOfIgnored(SettingScope.GROUP, plan.namesSetBy(Change.Step.ALTER_GROUP));
             cluster.confirmation(client).warn(plan.preview);
+            if (yes && !allowsKeySplit) {
+                plan.splitsKeys.forEach(topic -> plan.problems.add("topic " + topic
+                        + ": more partitions would split the records of a key; add --allow-key-split to accept that"));
+            }
             if (yes && plan.problems.isEmpty()) {
                 plan.apply();
             }

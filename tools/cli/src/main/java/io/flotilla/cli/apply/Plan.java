@@ -20,6 +20,9 @@ final class Plan {
     /** What pruning spares. */
     final List<String> kept = new ArrayList<>();
 
+    /** The topics whose added partitions the user must accept. */
+    final List<String> splitsKeys = new ArrayList<>();
+
     /** What the changes delete. */
     Preview preview = Preview.HARMLESS;
 

@@ -13,6 +13,8 @@ import io.flotilla.client.admin.RetentionChange;
 import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.deletion.TopicDeletion;
+import io.flotilla.client.growth.KeySplit;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.message.CreatePartitionsRequest;
@@ -36,6 +38,7 @@ final class TopicDifference {
     private final KafkaClient client;
     private final Plan plan;
     private final SortedMap<String, List<Detail>> altered = new TreeMap<>();
+    private final SortedMap<String, KeySplit.Growth> grown = new TreeMap<>();
     private final List<String> deleted = new ArrayList<>();
     private final List<CreateTopicsRequest.Topic> created = new ArrayList<>();
 
@@ -79,6 +82,7 @@ final class TopicDifference {
             }
         }
         alterSettings();
+        grow();
         plan.preview = plan.preview.and(TopicDeletion.preview(client, deleted));
         // Brokers validate each new topic alone, so they would find such a pair only halfway through.
         Map<String, String> byMetricForm = new HashMap<>();
@@ -179,12 +183,7 @@ final class TopicDifference {
             plan.problems.add("topic %s has %d partitions and cannot shrink to %d; correct the file, or use a new topic"
                     .formatted(name, before, after));
         } else if (after > before) {
-            plan.changes.add(new Change(
-                    Step.ADD_PARTITIONS,
-                    name,
-                    List.of(new Detail("partitions", String.valueOf(before), String.valueOf(after))),
-                    List.of("keys will map to other partitions, so a key's new records can overtake its old ones"),
-                    validateOnly -> addPartitions(name, after, validateOnly)));
+            grown.put(name, new KeySplit.Growth(after, wanted.settings()));
         }
         int factor = LiveCluster.replicationFactor(topic);
         if (wanted.replicationFactor() != null && wanted.replicationFactor() != factor) {
@@ -192,6 +191,25 @@ final class TopicDifference {
                     "topic %s has replication factor %d, and apply moves no data; run `flotilla topic alter %s --replication-factor %d`"
                             .formatted(name, factor, name, wanted.replicationFactor()));
         }
+    }
+
+    private void grow() {
+        Map<String, Preview> splits = KeySplit.of(client, grown);
+        plan.splitsKeys.addAll(splits.keySet());
+        grown.forEach((name, growth) -> {
+            int before = Objects.requireNonNull(planner.cluster.topics().get(name))
+                    .partitions()
+                    .size();
+            Preview split = splits.get(name);
+            plan.changes.add(new Change(
+                    Step.ADD_PARTITIONS,
+                    name,
+                    List.of(new Detail("partitions", String.valueOf(before), String.valueOf(growth.partitions()))),
+                    split == null
+                            ? List.of()
+                            : List.of(String.join(" ", split.details()) + " This change needs --allow-key-split."),
+                    validateOnly -> addPartitions(name, growth.partitions(), validateOnly)));
+        });
     }
 
     private void addPartitions(String topic, int total, boolean validateOnly) {

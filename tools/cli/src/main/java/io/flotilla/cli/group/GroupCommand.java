@@ -2,6 +2,7 @@ package io.flotilla.cli.group;
 
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.PauseWaitOption;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;

@@ -95,15 +95,17 @@ final class GroupExplainCommand implements Runnable {
     private static void print(GroupObserver.Result result, PrintWriter out) {
         GroupExplanation explanation = result.explanation();
         out.println(Escapes.line(explanation.verdict()));
-        for (Cause cause : explanation.causes()) {
-            out.println(Escapes.line(cause.text()));
-            cause.steps().forEach(step -> out.printf("  %-16s %s%n", step.purpose() + ":", step.command()));
-        }
+        explanation.causes().forEach(cause -> print(cause, out));
         explanation.notes().forEach(note -> out.println(Escapes.line(note)));
         GroupHistory history = result.samples().last().history();
         if (history != null) {
             out.println(Escapes.line(history.summary()));
         }
+    }
+
+    static void print(Cause cause, PrintWriter out) {
+        out.println(Escapes.line(cause.text()));
+        cause.steps().forEach(step -> out.printf("  %-16s %s%n", step.purpose() + ":", step.command()));
     }
 
     private static Map<String, Object> json(GroupObserver.Result result) {
@@ -124,7 +126,7 @@ final class GroupExplainCommand implements Runnable {
                 "rebalances", history == null ? null : GroupFormat.json(history));
     }
 
-    private static Map<String, Object> json(Cause cause) {
+    static Map<String, Object> json(Cause cause) {
         Map<String, Object> json = Json.object("kind", Json.name(cause.kind()), "text", cause.text());
         json.putAll(cause.details());
         json.put(

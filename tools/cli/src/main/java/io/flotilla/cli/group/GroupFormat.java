@@ -6,7 +6,7 @@ import io.flotilla.cli.output.Listing;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.groups.ExpiredUnread;
+import io.flotilla.client.explain.group.Losses;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupHistory;
 import io.flotilla.client.groups.GroupPause;
@@ -30,12 +30,12 @@ record GroupFormat(
         List<BlockedQueue> blocked,
         Backlog backlog,
         DeadLetterCount dead,
-        List<ExpiredUnread> expired,
+        Losses losses,
         Optional<String> pause,
         Optional<GroupHistory> history) {
     static GroupFormat of(KafkaClient client, Group group) {
         String id = group.id();
-        List<ExpiredUnread> expired = ExpiredUnread.of(client, id);
+        Losses losses = Losses.read(client, group);
         Optional<String> pause = new GroupPause(client, id).describe(group);
         Optional<GroupHistory> history = GroupHistory.of(client, id);
         return group.type() == GroupType.SHARE
@@ -44,10 +44,10 @@ record GroupFormat(
                         BlockedQueue.of(client, id),
                         Backlog.of(client, id),
                         DeadLetterCount.of(client, id, topic -> true),
-                        expired,
+                        losses,
                         pause,
                         history)
-                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired, pause, history);
+                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, losses, pause, history);
     }
 
     void print(PrintWriter out, boolean members) {
@@ -76,7 +76,7 @@ record GroupFormat(
             group.lagNotes().forEach(out::println);
         }
         notes().forEach(out::println);
-        expired.forEach(loss -> out.println(loss.note()));
+        losses.causes(group).forEach(cause -> GroupExplainCommand.print(cause, out));
         // The rebalance that formed the group is no news.
         history.filter(known -> known.count() > 1).ifPresent(known -> out.println(Escapes.line(known.summary())));
     }
@@ -125,10 +125,13 @@ record GroupFormat(
         json.put("lagNotes", group.lagNotes());
         json.put(
                 "expired",
-                expired.stream()
+                losses.expired().stream()
                         .map(loss ->
                                 Json.object("topic", loss.topic(), "records", loss.records(), "ageMs", loss.ageMs()))
                         .toList());
+        json.put(
+                "lost",
+                losses.causes(group).stream().map(GroupExplainCommand::json).toList());
         if (group.type() == GroupType.SHARE) {
             json.put("queue", Json.object("partitions", countsForJson().rows(), "notes", notes()));
         }

@@ -5,6 +5,7 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Confirmation;
+import io.flotilla.cli.options.PauseWaitOption;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Escapes;

@@ -34,6 +34,11 @@ public final class TopicSelection {
         return !regex && names.size() == 1;
     }
 
+    /** Whether the names are patterns, whose matches change only with {@code --yes}. */
+    public boolean isPattern() {
+        return regex;
+    }
+
     /** Returns the names, each once. Fails if patterns match nothing. */
     public List<String> resolve(KafkaClient client) {
         if (!regex) {

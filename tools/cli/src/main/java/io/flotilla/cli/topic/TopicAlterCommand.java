@@ -15,6 +15,7 @@ import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.RetentionHolder;
+import io.flotilla.client.growth.KeySplit;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
@@ -55,7 +56,8 @@ final class TopicAlterCommand implements Runnable {
     @Option(
             names = {"-p", "--partitions"},
             paramLabel = "N",
-            description = "Grow to this many partitions. Most keys then go to another partition than before.")
+            description =
+                    "Grow to this many partitions. Most keys then go to another partition, so a script needs --yes if the topic is compacted and has records, or if a group lags on records with keys.")
     private @Nullable Integer partitions;
 
     @Option(
@@ -82,12 +84,7 @@ final class TopicAlterCommand implements Runnable {
         usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
         try (KafkaClient client = cluster.connect()) {
             List<String> topics = selection.resolve(client);
-            Preview preview = new RetentionLoss(client, TimeArgument.LOCAL)
-                    .ofTopics(topics.stream().collect(Collectors.toMap(topic -> topic, topic -> settings.change())));
-            // Scripts rely on this question since 0.5.0.
-            Confirmation confirmation = cluster.confirmation(client)
-                    .askingScripts(RetentionLoss.shortensRetention(settings.change(), preview));
-            if (!selection.confirm(topics, confirmation, preview, yes, "change")) {
+            if (!confirm(client, topics)) {
                 return;
             }
             Set<TopicPartition> moving = new LinkedHashSet<>();
@@ -104,6 +101,33 @@ final class TopicAlterCommand implements Runnable {
                 MoveCommand.await(client, moving, spec.commandLine());
             }
         }
+    }
+
+    /** Returns whether the command may go on. */
+    private boolean confirm(KafkaClient client, List<String> topics) {
+        Preview loss = new RetentionLoss(client, TimeArgument.LOCAL)
+                .ofTopics(topics.stream().collect(Collectors.toMap(topic -> topic, topic -> settings.change())));
+        Preview split = keySplit(client, topics);
+        // Scripts rely on this question since 0.5.0.
+        Confirmation confirmation =
+                cluster.confirmation(client).askingScripts(RetentionLoss.shortensRetention(settings.change(), loss));
+        if (split.isHarmless() || selection.isPattern()) {
+            return selection.confirm(topics, confirmation, split.and(loss), yes, "change");
+        }
+        confirmation.requireConsent(
+                split.and(loss), yes, "more partitions would split the records of a key; add --yes to accept that");
+        return true;
+    }
+
+    private Preview keySplit(KafkaClient client, List<String> topics) {
+        if (partitions == null) {
+            return Preview.HARMLESS;
+        }
+        KeySplit.Growth growth =
+                new KeySplit.Growth(partitions, settings.change().set());
+        return Preview.all(List.copyOf(KeySplit.of(
+                        client, topics.stream().collect(Collectors.toMap(topic -> topic, topic -> growth)))
+                .values()));
     }
 
     private void print(String topic, TopicChange change) {

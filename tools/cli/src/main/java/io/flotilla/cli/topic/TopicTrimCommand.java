@@ -2,6 +2,7 @@ package io.flotilla.cli.topic;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Confirmation;
+import io.flotilla.cli.options.PauseWaitOption;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
@@ -9,7 +10,10 @@ import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Position;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.deletion.Trim;
+import io.flotilla.client.groups.GroupPause;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +30,12 @@ import picocli.CommandLine.Spec;
 /** {@code flotilla topic trim}. */
 @NullMarked
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-@Command(name = "trim", description = "Delete a topic's oldest records for good.")
+@Command(
+        name = "trim",
+        description = {
+            "Delete a topic's oldest records for good.",
+            "First moves the groups that it passes to the first kept record, and pauses running ones for that. If a group cannot move, nothing is deleted."
+        })
 final class TopicTrimCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -52,6 +61,15 @@ final class TopicTrimCommand implements Runnable {
     @Option(names = "--partition", paramLabel = "N", split = ",", description = "Only these partitions.")
     private List<Integer> partitions = new ArrayList<>();
 
+    @Option(
+            names = "--ignore-groups",
+            description =
+                    "Move no group. By default, a consumer whose offset is deleted then skips the kept records too.")
+    private boolean ignoresGroups;
+
+    @Mixin
+    private PauseWaitOption waitOption;
+
     @Option(names = "--yes", description = Confirmation.HELP)
     private boolean yes;
 
@@ -68,14 +86,24 @@ final class TopicTrimCommand implements Runnable {
                 usage.given("--before-offset", "--before-time") + (all ? 1 : 0) == 1,
                 "Give exactly one of --before-offset, --before-time, --all.");
         usage.require(offset == null || offset >= 0, "--before-offset must be 0 or more");
+        GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
-            Trim trim = Trim.plan(client, new Topics(client).partitions(topic, partitions), position());
+            Trim planned = Trim.plan(client, new Topics(client).partitions(topic, partitions), position());
+            Trim trim = ignoresGroups ? planned.ignoringGroups() : planned;
             new HoldWarnings(client, topic, spec).ofTrim(trim.steps());
-            cluster.confirmation(client).require(trim.preview(TimeArgument.LOCAL), yes || dryRun);
-            if (!dryRun) {
-                trim.apply();
-            }
-            print(trim.steps());
+            confirm(cluster.confirmation(client), trim.preview(TimeArgument.LOCAL));
+            print(trim.steps(), dryRun ? 0 : trim.apply(wait));
+        }
+    }
+
+    private void confirm(Confirmation confirmation, Preview preview) {
+        if (preview.loses(Preview.Loss.Kind.OLDER_RECORDS)) {
+            confirmation.requireConsent(
+                    preview,
+                    yes || dryRun,
+                    "the pause would give a running group older records; wait until it has read on, or add --yes");
+        } else {
+            confirmation.require(preview, yes || dryRun);
         }
     }
 
@@ -86,13 +114,16 @@ final class TopicTrimCommand implements Runnable {
         return time != null ? new Position.Time(time) : new Position.End();
     }
 
-    private void print(List<Trim.Step> steps) {
+    private void print(List<Trim.Step> steps, int movedGroups) {
         PrintWriter out = spec.commandLine().getOut();
         Listing listing = new Listing("topic", "partition", "start", "newStart");
         for (Trim.Step step : steps) {
             listing.row(topic, step.partition().partition(), step.start(), step.newStart());
         }
         listing.print(out, json);
+        if (!json && movedGroups > 0) {
+            out.println("Moved " + Amounts.count(movedGroups, "group") + " to the first kept record");
+        }
         if (!json) {
             out.println(dryRun ? "Dry run: nothing was deleted" : "Trimmed topic " + topic);
         }

@@ -13,6 +13,8 @@ import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.DescribeExpiredRequest;
+import io.flotilla.wire.message.DescribeExpiredResponse;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import io.flotilla.wire.message.DescribeMemoryRequest;
@@ -40,6 +42,7 @@ final class BrokerReport {
     final List<Disk> disks;
     final List<BlockedQueue> blockedQueues;
     final List<KeptJobs> keptJobs;
+    final List<DescribeExpiredResponse.Loss> groupLosses;
     final DescribeMemoryResponse memory;
     final List<DescribeMirrorsResponse.Link> mirrors;
     final List<IcebergTable> tables;
@@ -79,6 +82,9 @@ final class BrokerReport {
                 .map(DescribeBackupResponse::alerts)
                 .orElse(List.of());
         tables = ask(new DescribeTablesRequest("")).map(IcebergTable::in).orElse(List.of());
+        groupLosses = ask(new DescribeExpiredRequest("", true))
+                .map(DescribeExpiredResponse::losses)
+                .orElse(List.of());
     }
 
     private <R extends ApiMessage> Optional<R> ask(ApiRequest<R> request) {

@@ -110,6 +110,7 @@ public final class ClusterInspector {
                 balance,
                 fromAll(report -> report.blockedQueues),
                 fromAll(report -> report.keptJobs),
+                fromAll(report -> report.groupLosses),
                 fromAll(report -> report.memory.problems()),
                 takeovers(),
                 fromAll(report -> report.mirrors),

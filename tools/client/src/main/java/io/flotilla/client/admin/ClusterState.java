@@ -4,6 +4,7 @@ import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.DescribeExpiredResponse;
 import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadata the Raft group of the cluster metadata; its replicas are its voters
  * @param partitions those of all topics
  * @param balance empty while the metadata has no leader, and for a release without the balancer
+ * @param groupLosses each broker's part of what groups have lost
  * @param mirrorReports each broker's view of each mirror link
  * @param topicRules empty while the metadata has no leader
  * @param unread what could not be read, and why
@@ -36,6 +38,7 @@ public record ClusterState(
         Optional<Balancing.Status> balance,
         List<BlockedQueue> blockedQueues,
         List<KeptJobs> keptJobs,
+        List<DescribeExpiredResponse.Loss> groupLosses,
         List<DescribeMemoryResponse.Problem> memoryProblems,
         List<Takeover> takeovers,
         List<DescribeMirrorsResponse.Link> mirrorReports,

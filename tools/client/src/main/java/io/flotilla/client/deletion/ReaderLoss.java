@@ -6,7 +6,6 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.preview.Preview;
-import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Comparator;
 import java.util.List;
@@ -21,29 +20,28 @@ final class ReaderLoss {
     private ReaderLoss() {}
 
     static Preview ofDeletion(KafkaClient client, List<MetadataResponse.Topic> topics) {
-        return topics.isEmpty() ? Preview.HARMLESS : of(client, () -> topics, ReaderLoss::lag, ReaderLoss::lostOffsets);
+        return topics.isEmpty()
+                ? Preview.HARMLESS
+                : of(client, () -> new Groups(client).progressIn(topics), ReaderLoss::lag, ReaderLoss::lostOffsets);
     }
 
-    static Preview ofTrim(KafkaClient client, String topic, Map<TopicPartition, Trim.Step> steps) {
+    static Preview ofTrim(
+            KafkaClient client, Supplier<Groups.Progresses> readers, Map<TopicPartition, Trim.Step> steps) {
         ToLongFunction<Group> unread = group -> group.partitions().stream()
                 .filter(progress -> steps.containsKey(progress.partition()))
                 .mapToLong(progress -> unread(progress, Objects.requireNonNull(steps.get(progress.partition()))))
                 .sum();
-        return of(
-                client,
-                () -> List.of(new Topics(client).describe(topic)),
-                unread,
-                group -> lostRecords(group, unread.applyAsLong(group)));
+        return of(client, readers, unread, group -> lostRecords(group, unread.applyAsLong(group)));
     }
 
     private static Preview of(
             KafkaClient client,
-            Supplier<List<MetadataResponse.Topic>> topics,
+            Supplier<Groups.Progresses> readers,
             ToLongFunction<Group> unread,
             Function<Group, Preview> loss) {
         try {
             Groups groups = new Groups(client);
-            Groups.Progresses found = groups.progressIn(topics.get());
+            Groups.Progresses found = readers.get();
             Preview preview = Preview.all(found.groups().stream()
                     .sorted(Comparator.comparingLong(unread).reversed())
                     .map(loss)

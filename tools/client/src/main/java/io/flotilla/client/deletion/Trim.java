@@ -5,10 +5,14 @@ import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.GroupPause;
+import io.flotilla.client.groups.Groups;
+import io.flotilla.client.groups.PassedGroups;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.FailedJobs;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
@@ -22,20 +26,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
-/** The deletion of partitions' oldest records: planned, but not yet done. Failures are {@link ClientException}s. For one thread. */
+/**
+ * The deletion of partitions' oldest records: planned, but not yet done. It moves the groups that it passes, or deletes nothing. Failures
+ * are {@link ClientException}s. For one thread.
+ */
 public final class Trim {
     private static final String POLICY = "cleanup.policy";
     private static final String PROTECTION = "deletion.protection";
 
     private final KafkaClient client;
     private final Position before;
+    private final boolean movesGroups;
     private final SortedMap<TopicPartition, Step> steps = new TreeMap<>();
 
     /** A partition's first offset now and afterwards; the second is never lower. */
     public record Step(TopicPartition partition, long start, long newStart) {}
 
-    private Trim(KafkaClient client, Position before) {
+    private Trim(KafkaClient client, Position before, boolean movesGroups) {
+        this.movesGroups = movesGroups;
         this.before = before;
         this.client = client;
     }
@@ -44,7 +56,7 @@ public final class Trim {
     public static Trim plan(KafkaClient client, Collection<TopicPartition> partitions, Position before) {
         Offsets offsets = new Offsets(client);
         SortedMap<TopicPartition, Long> targets = offsets.at(partitions, before);
-        Trim trim = new Trim(client, before);
+        Trim trim = new Trim(client, before, true);
         offsets.at(partitions, new Position.Start())
                 .forEach((partition, start) -> trim.steps.put(
                         partition, new Step(partition, start, targets.merge(partition, start, Math::max))));
@@ -64,7 +76,7 @@ public final class Trim {
      * @param previewed the new start of each partition in that preview; the others keep all their records
      */
     public Trim limitedTo(Map<TopicPartition, Long> previewed) {
-        Trim limited = new Trim(client, before);
+        Trim limited = new Trim(client, before, movesGroups);
         steps.forEach((partition, step) -> {
             long newStart = Math.min(step.newStart(), previewed.getOrDefault(partition, 0L));
             limited.steps.put(partition, new Step(partition, step.start(), Math.max(step.start(), newStart)));
@@ -72,9 +84,19 @@ public final class Trim {
         return limited;
     }
 
-    /** Says what the trim deletes, with its time in the clock's zone. Fails if the topic's settings forbid a trim. */
+    /** Returns this trim without the moves. A group that it passes then follows its consumers' {@code auto.offset.reset}. */
+    public Trim ignoringGroups() {
+        Trim ignoring = new Trim(client, before, false);
+        ignoring.steps.putAll(steps);
+        return ignoring;
+    }
+
+    /**
+     * Says what the trim deletes, with its time in the clock's zone. Fails if the topic's settings forbid a trim, or a group cannot move.
+     * Waits a few seconds for running groups that are behind.
+     */
     public Preview preview(Clock clock) {
-        String topic = steps.firstKey().topic();
+        String topic = topic();
         Map<String, String> settings = settings(topic);
         Optional<String> obstacle = obstacle(topic, settings);
         if (obstacle.isPresent()) {
@@ -94,7 +116,7 @@ public final class Trim {
         Preview preview = Preview.of("The trim deletes about %s of %s records in %s."
                         .formatted(Amounts.number(deleted), Amounts.number(total), where))
                 .withTime(before, clock)
-                .and(ReaderLoss.ofTrim(client, topic, steps));
+                .and(previewGroups());
         if (settings.isEmpty()) {
             preview = preview.withNote("The topic's settings could not be read. "
                     + "Brokers refuse the trim if the topic is protected or only compacted.");
@@ -106,20 +128,88 @@ public final class Trim {
         return deleted < total ? preview : preview.withAlarm("The trim empties " + where + ".");
     }
 
-    /** Deletes the records for good. */
-    public void apply() {
-        client.retry(() -> TopicDirectory.covering(client, steps.keySet())
-                .byLeader(steps.keySet())
-                .forEach(this::delete));
+    private Preview previewGroups() {
+        if (!movesGroups) {
+            return ReaderLoss.ofTrim(
+                            client,
+                            () -> new Groups(client).progressIn(List.of(new Topics(client).describe(topic()))),
+                            steps)
+                    .withNote(
+                            "No group is moved. By default, a consumer whose offset is deleted skips the kept records too.");
+        }
+        return beforeDeletion(() -> {
+            PassedGroups passed = passedGroups();
+            passed.awaitCommits();
+            return ReaderLoss.ofTrim(client, passed::readers, steps).and(passed.check());
+        });
     }
 
-    private void delete(int leader, List<TopicPartition> partitions) {
+    /**
+     * Moves the groups, and then deletes the records for good. Wherever it stops, a group has skipped only records that were to be deleted.
+     *
+     * @return how many groups it moved
+     */
+    public int apply(GroupPause.Wait wait) {
+        int moved = movesGroups && !newStarts().isEmpty() ? moveGroups(wait) : 0;
+        deleteRecords();
+        return moved;
+    }
+
+    private int moveGroups(GroupPause.Wait wait) {
+        PassedGroups passed = beforeDeletion(this::passedGroups);
+        beforeDeletion(passed::check);
+        if (passed.isEmpty()) {
+            return 0;
+        }
+        // This deletes nothing, but brokers refuse it if they would refuse the trim. No group may move then.
+        deleteBefore(Step::start);
+        return beforeDeletion(() -> passed.move(wait));
+    }
+
+    private PassedGroups passedGroups() {
+        return new PassedGroups(client, topic(), newStarts());
+    }
+
+    /** Of the partitions that lose records. */
+    private Map<TopicPartition, Long> newStarts() {
+        return steps.values().stream()
+                .filter(step -> step.newStart() > step.start())
+                .collect(Collectors.toMap(Step::partition, Step::newStart));
+    }
+
+    private <T> T beforeDeletion(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (ClientException e) {
+            throw ClientException.fatal(
+                    "nothing was deleted, because a group that the trim passes could skip the kept records too: "
+                            + e.getMessage()
+                            + "\nTo trim without moving groups, run `flotilla topic trim` with --ignore-groups.");
+        }
+    }
+
+    private String topic() {
+        return steps.firstKey().topic();
+    }
+
+    /** Deletes the records for good, and moves no group. */
+    public void deleteRecords() {
+        deleteBefore(Step::newStart);
+    }
+
+    private void deleteBefore(ToLongFunction<Step> offset) {
+        client.retry(() -> TopicDirectory.covering(client, steps.keySet())
+                .byLeader(steps.keySet())
+                .forEach((leader, partitions) -> delete(leader, partitions, offset)));
+    }
+
+    private void delete(int leader, List<TopicPartition> partitions, ToLongFunction<Step> offset) {
         DeleteRecordsRequest request = new DeleteRecordsRequest(
                 TopicPartition.nest(
                         partitions,
                         partition -> new DeleteRecordsRequest.Partition(
                                 partition.partition(),
-                                Objects.requireNonNull(steps.get(partition)).newStart()),
+                                offset.applyAsLong(Objects.requireNonNull(steps.get(partition)))),
                         DeleteRecordsRequest.Topic::new),
                 client.timeoutMs());
         for (var topic : client.call(leader, request).topics()) {

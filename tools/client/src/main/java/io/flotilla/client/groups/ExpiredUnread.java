@@ -23,7 +23,7 @@ public record ExpiredUnread(String topic, long records, long ageMs) {
     public static List<ExpiredUnread> of(KafkaClient client, String group) {
         Map<String, ExpiredUnread> byTopic = new TreeMap<>();
         BrokerSurvey<DescribeExpiredResponse> survey =
-                client.brokers().askAll(probe -> probe.ask(new DescribeExpiredRequest(group)));
+                client.brokers().askAll(probe -> probe.ask(new DescribeExpiredRequest(group, false)));
         for (DescribeExpiredResponse answer :
                 survey.orWarn("the count of expired records").values()) {
             for (DescribeExpiredResponse.Topic topic : answer.topics()) {

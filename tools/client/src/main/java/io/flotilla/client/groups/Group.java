@@ -81,6 +81,11 @@ public record Group(
         public boolean isClaimed() {
             return offset != null || !members.isEmpty();
         }
+
+        /** The offsets from the group's to the log start, which retention or a trim has deleted; 0 if unknown. Markers count. */
+        public long deletedUnread() {
+            return offset == null || start == null || end == null ? 0 : Math.max(0, start - offset);
+        }
     }
 
     /** A group that does not exist yet. A {@link Seek} creates it. */

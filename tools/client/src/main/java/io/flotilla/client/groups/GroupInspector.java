@@ -116,7 +116,7 @@ final class GroupInspector {
 
     private void measure(int coordinator, List<String> groups) {
         try {
-            for (Partition lag : client.call(coordinator, new DescribeLagRequest(groups, topic))
+            for (Partition lag : client.call(coordinator, new DescribeLagRequest(groups, topic, false))
                     .partitions()) {
                 measured.computeIfAbsent(lag.groupId(), id -> new HashMap<>())
                         .put(new TopicPartition(lag.topic(), lag.partition()), lag);
@@ -187,7 +187,7 @@ final class GroupInspector {
         return new Progress(partition, group.offsets().get(partition), null, start, null, end, lag, null, owners);
     }
 
-    private static Progress progress(TopicPartition partition, Partition lag, List<Member> owners) {
+    static Progress progress(TopicPartition partition, Partition lag, List<Member> owners) {
         return new Progress(
                 partition,
                 known(lag.offset()),

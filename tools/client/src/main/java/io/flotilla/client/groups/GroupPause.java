@@ -237,7 +237,8 @@ public final class GroupPause {
         return Optional.empty();
     }
 
-    private DescribeGroupPauseResponse pausableStatus() {
+    /** Fails if a pause cannot stop the group. */
+    DescribeGroupPauseResponse pausableStatus() {
         DescribeGroupPauseResponse status = client.retrying(this::ask);
         if (!status.obstacle().isEmpty()) {
             throw ClientException.fatal(

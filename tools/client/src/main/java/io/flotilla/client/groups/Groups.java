@@ -170,9 +170,10 @@ public final class Groups {
     /**
      * The groups that read some topics, each with its partitions in those topics alone.
      *
+     * @param listed all groups that the coordinators listed, by id
      * @param sawAll whether every coordinator answered, and every group that they listed could be described
      */
-    public record Progresses(List<Group> groups, boolean sawAll) {}
+    public record Progresses(List<Group> groups, Map<String, Listed> listed, boolean sawAll) {}
 
     /** Finds the available groups that read any of the topics, ordered by id. */
     public Progresses progressIn(List<MetadataResponse.Topic> topics) {
@@ -185,7 +186,13 @@ public final class Groups {
                 described.stream()
                         .filter(group -> !group.partitions().isEmpty())
                         .toList(),
+                all.items().stream().collect(Collectors.toMap(Listed::id, group -> group, (first, second) -> first)),
                 all.isComplete() && described.size() >= all.items().size());
+    }
+
+    /** Describes those of the groups that are available, each with its partitions in one topic alone. */
+    List<Group> progressOf(List<Listed> groups, MetadataResponse.Topic topic) {
+        return inspect(new GroupInspector(client, topic), groups, this::addAvailable, group -> group);
     }
 
     /** Whether brokers list every group to this user. Asking leaves no denial in the audit log. */
@@ -214,7 +221,7 @@ public final class Groups {
     }
 
     /** Splits groups by coordinator, type and number, so that one request of a bounded size covers each part. */
-    private static List<List<Listed>> batches(List<Listed> groups) {
+    static List<List<Listed>> batches(List<Listed> groups) {
         List<List<Listed>> batches = new ArrayList<>();
         for (List<Listed> alike : groups.stream()
                 .collect(Collectors.groupingBy(

@@ -43,6 +43,11 @@ public final class Seek {
         this.targets = planner.apply(group);
     }
 
+    /** Plans to move a group to the offsets that a function computes from its state, again once it is paused. */
+    static Seek computed(KafkaClient client, Group group, Function<Group, SortedMap<TopicPartition, Long>> planner) {
+        return new Seek(client, group, planner);
+    }
+
     /** Plans to move a group in some partitions. Fails for an offset that one of them does not have. */
     public static Seek plan(KafkaClient client, Group group, Collection<TopicPartition> partitions, Position to) {
         Offsets offsets = new Offsets(client);

@@ -95,6 +95,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         TRANSACTION_STUCK(
                 Severity.WARNING, "End it with `flotilla transaction abort`; see docs/develop/transactions.md."),
         GROUP_PAUSED(Severity.INFO, "Its lag grows until you run `flotilla group resume`."),
+        GROUP_LOST_RECORDS(
+                Severity.INFO,
+                "`flotilla group explain GROUP` prints the seek that saves the kept records, and the restore of deleted ones that the object store still has."),
         QUEUE_BLOCKED(
                 Severity.WARNING,
                 "Deliveries stop once dead letters hold all locks. Remove the cause, or choose another dead-letter topic; see docs/develop/queues.md."),

@@ -49,6 +49,7 @@ public record Health(List<Finding> findings) {
             PartitionChecks::transactions,
             PartitionChecks::queues,
             PartitionChecks::failedJobs,
+            GroupChecks::lostRecords,
             PartitionChecks::moves,
             PartitionChecks::leaderPreferences,
             BackupChecks::alerts,

@@ -171,7 +171,7 @@ public final class Redrive implements AutoCloseable {
                     && !offset.equals(deletedBelow.put(partition, offset))) {
                 try {
                     Trim.plan(client, List.of(partition), new Position.Offset(offset))
-                            .apply();
+                            .deleteRecords();
                 } catch (ClientException e) {
                     deletionFailure =
                             "Letters that were sent stay in " + partition.topic() + ": " + e.getMessage() + ".";

@@ -9,6 +9,7 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
+import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,6 +24,9 @@ public final class Topics {
 
     /** The timestamp that asks ListOffsets for the offset after the last committed record of each partition. */
     public static final long LATEST = -1;
+
+    /** Among authorized operations. */
+    private static final int READ_BIT = 1 << 3;
 
     private final KafkaClient client;
 
@@ -143,6 +147,17 @@ public final class Topics {
     public TopicDetails details(MetadataResponse.Topic topic, Set<Integer> withOffsets) {
         return TopicInspector.inspect(client, List.of(topic), partition -> withOffsets.contains(partition.partition()))
                 .get(0);
+    }
+
+    /** Whether the user may read a topic. Unlike a fetch without the right, this puts no denial into the audit log. */
+    public boolean mayRead(String name) {
+        MetadataRequest request = MetadataRequest.builder()
+                .topics(List.of(MetadataRequest.Topic.builder().name(name).build()))
+                .allowAutoTopicCreation(false)
+                .includeTopicAuthorizedOperations(true)
+                .build();
+        return (client.retrying(() -> client.call(request)).topics().getFirst().topicAuthorizedOperations() & READ_BIT)
+                != 0;
     }
 
     /** Those of these topics that exist and that the user may describe. */

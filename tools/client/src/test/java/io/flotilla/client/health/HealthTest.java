@@ -508,6 +508,7 @@ class HealthTest {
                 Optional.empty(),
                 List.of(),
                 List.of(),
+                List.of(),
                 memory,
                 takeovers,
                 mirrors,

@@ -45,6 +45,7 @@ class RepairSpaceTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of());
         return DiskChecks.repairs(cluster).toList();
     }

@@ -3,7 +3,7 @@ package io.flotilla.console.groups;
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.groups.ExpiredUnread;
+import io.flotilla.client.explain.group.Losses;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
@@ -48,7 +48,7 @@ public final class GroupPages {
     }
 
     /** One group with the verdict on it, and what the records of a share group are doing. */
-    public record Details(Group group, Verdict verdict, DeadLetterCount dead, List<ExpiredUnread> expired) {
+    public record Details(Group group, Verdict verdict, DeadLetterCount dead) {
         public Backlog backlog() {
             return verdict.backlog();
         }
@@ -145,10 +145,9 @@ public final class GroupPages {
 
     private static Details details(Visit visit) {
         Group group = find(visit);
-        List<ExpiredUnread> expired = ExpiredUnread.of(visit.client(), group.id());
         DeadLetterCount dead =
                 group.type() == GroupType.SHARE ? deadLetters(visit, group.id()) : DeadLetterCount.UNKNOWN;
-        return new Details(group, Verdict.observe(visit, group), dead, expired);
+        return new Details(group, Verdict.observe(visit, group, Losses.read(visit.client(), group)), dead);
     }
 
     private static DeadLetterCount deadLetters(Visit visit, String id) {

@@ -2,6 +2,7 @@ package io.flotilla.console.groups;
 
 import io.flotilla.client.explain.group.GroupExplanation;
 import io.flotilla.client.explain.group.GroupObserver;
+import io.flotilla.client.explain.group.Losses;
 import io.flotilla.client.explain.group.Samples;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupHistory;
@@ -46,11 +47,11 @@ public record Verdict(GroupExplanation explanation, Backlog backlog, Samples sam
         }
     }
 
-    static Verdict observe(Visit visit, Group group) {
+    static Verdict observe(Visit visit, Group group, Losses losses) {
         Kept kept = Kept.of(visit);
         Verdict last = kept.get(group.id());
         GroupObserver.Result result =
-                new GroupObserver(visit.client()).observe(last == null ? Samples.NONE : last.samples(), group);
+                new GroupObserver(visit.client()).observe(last == null ? Samples.NONE : last.samples(), group, losses);
         Trend trend = last == null ? Trend.NONE : last.trend();
         Long lag = group.lag();
         // A sum that lacks partitions would look like progress.
@@ -72,7 +73,9 @@ public record Verdict(GroupExplanation explanation, Backlog backlog, Samples sam
                 && TimeUnit.NANOSECONDS.toMillis(System.nanoTime())
                                 - last.samples().last().atMs()
                         < REUSE_MS;
-        return reusable ? last : Part.load(() -> observe(visit, group)).found();
+        return reusable
+                ? last
+                : Part.load(() -> observe(visit, group, Losses.FROM_OFFSETS)).found();
     }
 
     public Group group() {

@@ -7,6 +7,8 @@ import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.deletion.TopicDeletion;
 import io.flotilla.client.deletion.Trim;
+import io.flotilla.client.groups.GroupPause;
+import io.flotilla.client.growth.KeySplit;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Formats;
@@ -16,6 +18,7 @@ import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.message.MetadataResponse;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,9 @@ import java.util.stream.Collectors;
 /** Adds partitions to a topic, trims it and deletes it. */
 public final class TopicActions {
     private static final Pattern NEW_START = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
+
+    /** A browser waits for the response. For slower members, the user pauses the group first. */
+    private static final GroupPause.Wait WAIT = new GroupPause.Wait(Duration.ofSeconds(20), what -> {});
 
     private TopicActions() {}
 
@@ -69,6 +75,19 @@ public final class TopicActions {
                 .orElseThrow(() -> Refusal.badInput("Enter the new number of partitions."));
         TopicChange change =
                 TopicChange.plan(visit.client(), topic, new Configs.Change(Map.of(), List.of()), total, null);
+        if (visit.text("confirm").isEmpty()) {
+            Preview split = KeySplit.of(visit.client(), Map.of(topic, new KeySplit.Growth(total, Map.of())))
+                    .get(topic);
+            if (split != null) {
+                Map<String, String> fields = Map.of("total", String.valueOf(total));
+                return visit.page(
+                        "topics/question",
+                        new Question(
+                                topic, "Move keys to other partitions?", "Add partitions", "/manage", split, fields));
+            }
+        } else {
+            visit.requireConfirmation(topic);
+        }
         change.apply();
         return visit.done(Links.topic(topic), "Added " + Formats.count(change.addedPartitions(), "partition") + ".");
     }
@@ -97,11 +116,14 @@ public final class TopicActions {
         }
         visit.requireConfirmation(topic);
         Trim trim = planned.limitedTo(newStarts(topic, visit.text("previewed")));
-        trim.apply();
+        int moved = trim.apply(WAIT);
         long offsets = trim.steps().stream()
                 .mapToLong(step -> step.newStart() - step.start())
                 .sum();
-        return visit.done(Links.topic(topic), "Deleted the records of " + Formats.count(offsets, "offset") + ".");
+        return visit.done(
+                Links.topic(topic),
+                "Deleted the records of " + Formats.count(offsets, "offset") + "."
+                        + (moved == 0 ? "" : " Moved " + Formats.count(moved, "group") + " to the first kept record."));
     }
 
     /** Writes a text such as {@code 0:120,1:98}. */

@@ -24,6 +24,7 @@ record Conditions(
         Map<String, Long> retentionMs,
         List<BlockedQueue> blocked,
         Backlog backlog,
+        Losses losses,
         List<String> notes) {
     /**
      * A transaction that holds a partition's last stable offset.

@@ -60,6 +60,11 @@ final class GroupExplainer {
     private GroupExplanation explain() {
         boolean awaitsElection = !conditions.leaderless().isEmpty() && !findLeaderless();
         Outlook outlook = conditions.paused() ? paused() : running();
+        List<Cause> losses = conditions.losses().causes(group);
+        causes.addAll(losses);
+        if (!losses.isEmpty() && outlook.equals(Outlook.KEEPS_UP)) {
+            outlook = Outlook.of("has lost records");
+        }
         causes.sort(Comparator.comparing(Cause::kind));
         notes.addAll(group.lagNotes());
         notes.addAll(conditions.backlog().notes());

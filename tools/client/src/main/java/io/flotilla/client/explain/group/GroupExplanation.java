@@ -18,6 +18,7 @@ public record GroupExplanation(
         String verdict, String outlook, List<Cause> causes, List<String> notes, boolean keepsUp, boolean isFinal) {
     /** The kinds of cause, the most important first. JSON has their names in lower case. */
     public enum Kind {
+        RECORDS_LOST,
         PAUSED,
         NO_LEADER,
         REBALANCING,
@@ -31,7 +32,7 @@ public record GroupExplanation(
     }
 
     /**
-     * One reason why the group is behind.
+     * One reason why the group is behind, or lacks records.
      *
      * @param text the evidence, in a few sentences
      * @param steps what to do next

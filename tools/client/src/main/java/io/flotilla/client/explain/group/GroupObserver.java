@@ -62,28 +62,29 @@ public final class GroupObserver {
      * @param waiting runs once, if the first sample does not suffice
      */
     public Result watch(Group first, Runnable waiting) {
-        Result result = observe(Samples.NONE, first);
+        Losses losses = Losses.read(client, first);
+        Result result = observe(Samples.NONE, first, losses);
         if (!result.explanation().isFinal()) {
             waiting.run();
         }
         while (!result.explanation().isFinal() && !result.samples().isComplete()) {
             KafkaClient.pause(
                     Math.min(INTERVAL_MS, Samples.WINDOW_MS - result.samples().spanMs()));
-            result = observe(result.samples(), new Groups(client).describe(first.id()));
+            result = observe(result.samples(), new Groups(client).describe(first.id()), losses);
         }
         return result;
     }
 
     /** Adds a description that the caller has just fetched to earlier samples, and explains them without waiting. */
-    public Result observe(Samples earlier, Group group) {
+    public Result observe(Samples earlier, Group group, Losses losses) {
         long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         Samples samples = earlier.plus(
                 new Sample(nowMs, group, GroupHistory.of(client, group.id()).orElse(null)));
-        Conditions conditions = conditions(samples);
+        Conditions conditions = conditions(samples, losses);
         return new Result(samples, GroupExplainer.explain(samples, conditions), conditions.backlog());
     }
 
-    private Conditions conditions(Samples samples) {
+    private Conditions conditions(Samples samples, Losses losses) {
         notes.clear();
         Group group = samples.last().group();
         boolean shared = group.type() == GroupType.SHARE;
@@ -107,6 +108,7 @@ public final class GroupObserver {
                 retentionMs(topics),
                 shared ? BlockedQueue.of(client, group.id()) : List.of(),
                 shared ? Backlog.of(client, group.id()) : Backlog.UNKNOWN,
+                losses,
                 List.copyOf(notes));
     }
 

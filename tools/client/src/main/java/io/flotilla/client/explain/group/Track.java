@@ -124,14 +124,8 @@ record Track(List<Point> points) {
     long advances() {
         return IntStream.range(1, points.size())
                 .filter(i -> points.get(i).position() > points.get(i - 1).position()
-                        && !isOvertaken(points.get(i).progress()))
+                        && points.get(i).progress().deletedUnread() == 0)
                 .count();
-    }
-
-    private static boolean isOvertaken(Group.Progress progress) {
-        Long offset = progress.offset();
-        Long start = progress.start();
-        return offset != null && start != null && offset < start;
     }
 
     /** Whether records waited in all samples, and the group read none of them. */

@@ -100,7 +100,16 @@ final class Scene {
         Map<String, Long> retentionMs = Map.of("orders", 3_600_000L);
         return GroupExplainer.explain(
                 samples,
-                new Conditions(paused, leaderless, transactions, throttles, retentionMs, blocked, backlog, List.of()));
+                new Conditions(
+                        paused,
+                        leaderless,
+                        transactions,
+                        throttles,
+                        retentionMs,
+                        blocked,
+                        backlog,
+                        Losses.FROM_OFFSETS,
+                        List.of()));
     }
 
     private Group group(long second) {

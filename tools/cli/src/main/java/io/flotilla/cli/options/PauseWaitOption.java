@@ -1,7 +1,5 @@
-package io.flotilla.cli.group;
+package io.flotilla.cli.options;
 
-import io.flotilla.cli.options.DurationArgument;
-import io.flotilla.cli.options.Usage;
 import io.flotilla.client.groups.GroupPause;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
@@ -10,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** How long a command waits for a group's members to stop reading. */
 @NullMarked
-final class PauseWaitOption {
+public final class PauseWaitOption {
     /** Longer than the default of max.poll.interval.ms, after which a stuck member loses its partitions. */
     @Option(
             names = "--wait",
@@ -19,7 +17,7 @@ final class PauseWaitOption {
             description = "How long to wait for the members to stop reading (default: 360).")
     private int seconds = 360;
 
-    GroupPause.Wait toWait(CommandSpec spec) {
+    public GroupPause.Wait toWait(CommandSpec spec) {
         new Usage(spec).require(seconds > 0, "--wait must be 1 or more");
         return new GroupPause.Wait(
                 Duration.ofSeconds(seconds), spec.commandLine().getErr()::println);
