@@ -129,7 +129,7 @@ final class Changes {
         });
     }
 
-    /** Sends what {@code Trim} sends. Most trims keep only the newest records, so that they pass a group that lags. */
+    /** Sends DeleteRecords, and moves no group. Most trims keep only the newest records, so that they pass a group that lags. */
     private void trim(String topic) {
         Partition partition = Shop.firstPartitions(topic).get(random.nextInt(4) == 0 ? 1 : 0);
         schedule(
