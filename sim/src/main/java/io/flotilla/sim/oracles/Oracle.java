@@ -39,12 +39,6 @@ import java.util.stream.Stream;
  * new history ({@link PartitionTruth}).
  */
 public final class Oracle implements ClientOracle {
-    /** A follower joins the in-sync replicas with what was committed a second before; clocks drift a little. */
-    private static final long MAX_JOIN_LAG = 1_200 * SimWorld.MILLIS;
-
-    /** Above the sum of the small jumps that all clocks make, and below the errors that only one machine has. */
-    private static final long MAX_CLOCK_ERROR_MS = 3_600_000;
-
     private final SimWorld world;
     private final Map<PartitionId, PartitionTruth> truths = new HashMap<>();
     private final Map<String, PartitionTruth> newest = new HashMap<>();
@@ -54,12 +48,14 @@ public final class Oracle implements ClientOracle {
     private final Set<Long> producerIds = new HashSet<>();
     private final ImageCheck images;
     private final PromiseOracle promises;
+    private final CommitCheck commits;
     private boolean mayBeClosed;
 
     public Oracle(SimWorld world) {
         this.world = world;
         this.images = new ImageCheck(world);
         this.promises = new PromiseOracle(world);
+        this.commits = new CommitCheck(world, machines, promises);
     }
 
     /** What a replica has shown in its present life. */
@@ -67,6 +63,7 @@ public final class Oracle implements ClientOracle {
         final SimBroker machine;
         final Replica replica;
         final PartitionTruth truth;
+        final InSyncCheck inSync;
 
         /** The history to which its committed entries belong. */
         CommittedLog history;
@@ -77,18 +74,9 @@ public final class Oracle implements ClientOracle {
         long logStart;
         int ledTerm = -1;
         int term;
-        NodeSet inSync = NodeSet.EMPTY;
 
-        /** Its commit index at least {@link #MAX_JOIN_LAG} ago, and a later sample that will take that one's place. */
-        long committedEarlier;
-
-        long sampled;
-        long sampledAt;
-
-        /** The configuration at the previous event. */
-        Configuration configuration;
-
-        Seen(SimBroker machine, Replica replica, PartitionTruth truth) {
+        Seen(SimBroker machine, Replica replica, PartitionTruth truth, InSyncCheck inSync) {
+            this.inSync = inSync;
             this.machine = machine;
             this.replica = replica;
             this.truth = truth;
@@ -143,7 +131,7 @@ public final class Oracle implements ClientOracle {
         if (before == null) {
             PartitionTruth truth = truths.computeIfAbsent(replica.id(), id -> new PartitionTruth());
             newest.put(replica.name(), truth);
-            before = new Seen(machine, replica, truth);
+            before = new Seen(machine, replica, truth, new InSyncCheck(world, machines));
             seen.put(replica, before);
             promises.opened(machine, replica);
         }
@@ -188,7 +176,7 @@ public final class Oracle implements ClientOracle {
             before.term = core.term();
         }
         if (replica.isServing()) {
-            checkInSync(machine, replica, before);
+            before.inSync.check(machine, replica, before.history);
         }
         before.highWatermark =
                 notBack(machine, replica, "high watermark", before.highWatermark, replica.highWatermark());
@@ -202,46 +190,6 @@ public final class Oracle implements ClientOracle {
         before.history.lastStableOffset = Math.max(before.history.lastStableOffset, before.lastStable);
     }
 
-    /** A follower that a leader adds to its in-sync replicas holds what was committed in earlier terms, and a moment ago. */
-    private void checkInSync(SimBroker machine, Replica leader, Seen before) {
-        if (world.now() - before.sampledAt >= MAX_JOIN_LAG) {
-            before.committedEarlier = before.sampled;
-            before.sampled = before.committed;
-            before.sampledAt = world.now();
-        }
-        RaftCore core = leader.group().core();
-        Configuration earlier = before.configuration == null ? core.configuration() : before.configuration;
-        before.configuration = core.configuration();
-        if (core.inSyncReplicas() == before.inSync) {
-            return;
-        }
-        NodeSet joined = core.inSyncReplicas().minus(before.inSync).without(machine.id());
-        before.inSync = core.inSyncReplicas();
-        joined.forEach(node -> {
-            long needed = Math.max(before.committedEarlier, before.history.committedUpTo(core.term() - 1));
-            SimBroker other = machines.get(node);
-            Replica follower = other == null || !other.isRunning()
-                    ? null
-                    : other.broker().replicas().get(leader.id());
-            // Otherwise the leader may have gone by a late answer of an earlier process, or of a log that was set
-            // aside.
-            boolean follows = follower != null
-                    && follower.isServing()
-                    && follower.leaderId() == machine.id()
-                    && (!follower.group().core().isForgetful()
-                            || core.forgetfulPeers().contains(node));
-            // One event can add an outgoing voter and then end the joint configuration.
-            boolean votes = earlier.isVoter(node) || core.configuration().isVoter(node);
-            boolean lags = follower == null || follower.group().core().status().durableIndex() < needed;
-            if (!votes || lags && !world.excuse(Excuse.VANISHED_REPLICA, !follows)) {
-                world.fail(
-                        where(machine, leader) + " takes broker " + node
-                                + " for in sync, which lacks its vote or index " + needed,
-                        null);
-            }
-        });
-    }
-
     private long notBack(SimBroker machine, Replica replica, String what, long before, long now) {
         if (now < before) {
             world.fail(where(machine, replica) + ": the " + what + " went back from " + before + " to " + now, null);
@@ -249,7 +197,7 @@ public final class Oracle implements ClientOracle {
         return now;
     }
 
-    private static String where(SimBroker machine, Replica replica) {
+    static String where(SimBroker machine, Replica replica) {
         return replica.name() + " on " + machine.name();
     }
 
@@ -281,35 +229,10 @@ public final class Oracle implements ClientOracle {
         if (core.role() == Role.LEADER && !replica.isFailed()) {
             truth.members = core.configuration();
             if (before.term > 0) { // Otherwise it committed before the oracle began to watch.
-                checkDurable(machine, replica, now);
+                commits.checkDurable(machine, replica, now);
             }
-            checkClock(machine, replica);
+            commits.checkClock(machine, replica);
             promises.committed(machine, replica, now);
-        }
-    }
-
-    /** Deletions and timestamps take effect by commits. The metadata log must commit before a broker can know its peers. */
-    private void checkClock(SimBroker machine, Replica leader) {
-        if (machine.isRunning()
-                && !leader.id().equals(PartitionId.METADATA)
-                && machine.broker().replicas().get(leader.id()) == leader) {
-            long errorMs = machine.broker().clock().millis() - machine.process().trueMillis();
-            if (Math.abs(errorMs) > MAX_CLOCK_ERROR_MS) {
-                world.fail(where(machine, leader) + " leads by a clock that is off by " + errorMs + " ms", null);
-            }
-        }
-    }
-
-    /** What a leader commits is on the disks of a majority, by the members in force now or at that index. */
-    private void checkDurable(SimBroker machine, Replica leader, long index) {
-        RaftCore core = leader.group().core();
-        int term = leader.log().termAt(index);
-        Predicate<IntPredicate> decides =
-                agrees -> isDecided(core.configuration(), agrees) || isDecided(core.configurationAt(index), agrees);
-        IntPredicate has = node -> has(intactReplica(node, leader.id()), index, term);
-        IntPredicate had = node -> hasVanishedWith(node, leader, index);
-        if (!decides.test(has) && !world.excuse(Excuse.VANISHED_REPLICA, decides.test(has.or(had)))) {
-            world.fail(where(machine, leader) + " commits index " + index + ", which no majority has on disk", null);
         }
     }
 
@@ -324,30 +247,6 @@ public final class Oracle implements ClientOracle {
             count += agrees.test(voters.get(i)) ? 1 : 0;
         }
         return 2 * count > voters.size();
-    }
-
-    /** Returns null if the replica has ended or lost its state. */
-    private Replica intactReplica(int node, PartitionId partition) {
-        SimBroker machine = machines.get(node);
-        Broker broker = machine == null ? null : machine.broker();
-        Replica replica = broker == null ? null : broker.replicas().get(partition);
-        return replica == null || replica.isFailed() || replica.group().core().isForgetful() ? null : replica;
-    }
-
-    /** Whether a follower acknowledged an index to this leader, and has since ended or lost its state. */
-    private boolean hasVanishedWith(int node, Replica leader, long index) {
-        Replica follower = promises.whoAcknowledged(node, leader, index);
-        return follower != null && follower != intactReplica(node, leader.id());
-    }
-
-    private static boolean has(Replica replica, long index, int term) {
-        if (replica == null) {
-            return false;
-        }
-        // A snapshot replaces the log before the core hears of it, which is when that is durable.
-        PartitionLog log = replica.log();
-        return replica.group().core().status().durableIndex() >= index
-                && (index < log.firstIndex() || index <= log.lastIndex() && log.termAt(index) == term);
     }
 
     private void leads(SimBroker machine, Replica replica, Seen before) {

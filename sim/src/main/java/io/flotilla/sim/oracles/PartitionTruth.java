@@ -105,8 +105,8 @@ final class PartitionTruth {
         if (followsRecovery(term)) {
             CommittedLog origin = originOf(log, term);
             begin(term, origin.prefix(origin.sharedWith(log), term));
+            base = OptionalLong.empty();
             baseAfterElection = OptionalLong.empty();
-            base = baseAfterElection;
         } else if (baseAfterElection.isPresent()) {
             base = baseAfterElection;
         }
