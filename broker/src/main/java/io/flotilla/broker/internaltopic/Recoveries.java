@@ -101,12 +101,20 @@ public final class Recoveries {
         int lastTerm =
                 storedTerm == NO_TERM ? RecoveryTerms.at(storedMs) : RecoveryTerms.lastBeforeGap(Math.abs(storedTerm));
         if (term > 0 && storedTerm >= 0 && wasStoredBeforeStart.test(storedMs)) {
-            lastTerm = storedTerm == NO_TERM ? lastTerm : storedTerm;
+            lastTerm = storedTerm == NO_TERM ? lastTerm : lastBeforeRestart(partition, storedTerm);
             // A restored log may repeat a term. Only a sole broker knows that the present term began after the
             // position.
             lastTerm = metadata.get().brokers().size() == 1 ? Math.min(lastTerm, term - 1) : lastTerm;
         }
         return Math.abs(term) > lastTerm ? new Check(partition, lastTerm, term) : null;
+    }
+
+    /** A coordinator hears late of a handover, so a position may have been read in a slightly later term than the one that it carries. */
+    private int lastBeforeRestart(PartitionId partition, int storedTerm) {
+        Assignment assignment = assignment(partition);
+        return assignment != null && assignment.replicas().size() > 1
+                ? RecoveryTerms.lastBeforeRestart(storedTerm)
+                : storedTerm;
     }
 
     /** Returns the test for whether a time in milliseconds since the epoch precedes this call, even if the clock is set back later. */

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 /** The leader of partition {@code t-0}, as a coordinator reaches it over the network. */
 public final class RecoveredLog implements BrokerChannel {
     public final TestMetadata metadata = new TestMetadata();
-    public final PartitionId id = new PartitionId(metadata.addTopic("t", 1).id(), 0);
+    public final PartitionId id;
     public boolean reachable = true;
     public boolean alive = true;
     public int questions;
@@ -28,7 +28,12 @@ public final class RecoveredLog implements BrokerChannel {
     private final Leaders leaders = new Leaders();
 
     public RecoveredLog() {
-        metadata.addBroker(1);
+        this(List.of(1));
+    }
+
+    public RecoveredLog(List<Integer> replicas) {
+        id = new PartitionId(metadata.addTopic("t", 1, replicas).id(), 0);
+        replicas.forEach(metadata::addBroker);
         elect(1, 0);
     }
 

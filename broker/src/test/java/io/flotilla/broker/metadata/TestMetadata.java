@@ -23,8 +23,12 @@ public final class TestMetadata implements MetadataCache {
 
     /** Adds a topic whose replicas are all on broker 1. */
     public TopicInfo addTopic(String name, int partitions) {
+        return addTopic(name, partitions, List.of(1));
+    }
+
+    public TopicInfo addTopic(String name, int partitions, List<Integer> replicas) {
         ClusterTopicRecord.Partition partition =
-                ClusterTopicRecord.Partition.builder().replicas(List.of(1)).build();
+                ClusterTopicRecord.Partition.builder().replicas(replicas).build();
         apply(ClusterTopicRecord.builder()
                 .name(name)
                 .topicId(new UUID(77, ++ids))

@@ -48,6 +48,14 @@ public final class RecoveryTerms {
         return Math.max(LAST_BEFORE_RECOVERY, term + SKIPPED / 2 - 1);
     }
 
+    /**
+     * Returns the highest term that is sure to follow this one without a restart of all replicas. A restarted group of several voters
+     * skips at least twice as many terms.
+     */
+    public static int lastBeforeRestart(int term) {
+        return term + MAX_SKIPPED_AFTER_RESTART / 8;
+    }
+
     /** Whether a recovery lies between two terms of a group. */
     public static boolean isRecoveryBetween(int earlier, int later) {
         return later > lastBeforeGap(earlier);
