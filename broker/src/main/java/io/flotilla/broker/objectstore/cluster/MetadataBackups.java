@@ -215,7 +215,7 @@ final class MetadataBackups {
                     || TopicProperties.REMOTE_DELETE_ON_DISABLE.value(topic.configs(), layers);
             if (concerned && !now.equals(topics.get(topic.id()))) {
                 String folder = Backups.topicFolder(image.clusterId(), topic.id());
-                done = done.thenCompose(nothing -> takeover.ensure(folder, PartitionId.METADATA, revision.term()))
+                done = done.thenCompose(nothing -> takeover.ensureUnlessDeleted(folder, topic.id(), revision.term()))
                         .thenCompose(nothing -> saveTopic(image.clusterId(), topic.id(), revision, now));
             }
         }

@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Prepares a folder of the cluster's state for a leader's first save, by the rule that partitions follow: a revision that the leader's
@@ -51,11 +53,21 @@ final class StateTakeover {
 
     /** Does the work once in each term. Fails if this broker no longer leads the log whose state the folder holds. */
     CompletableFuture<Void> ensure(String folder, PartitionId log, int term) {
+        return ensure(folder, log, term, () -> true);
+    }
+
+    /** The same for a topic's folder. If the topic is deleted meanwhile, this leader's record of that would look like another history's. */
+    CompletableFuture<Void> ensureUnlessDeleted(String folder, UUID topicId, int term) {
+        return ensure(folder, PartitionId.METADATA, term, () -> context.image().topic(topicId) != null);
+    }
+
+    /** @param isNeeded asked once the folder is listed */
+    private CompletableFuture<Void> ensure(String folder, PartitionId log, int term, BooleanSupplier isNeeded) {
         if (isDone(folder, term)) {
             return completedFuture(null);
         }
         return context.call(store -> list(store, folder, term))
-                .thenCompose(found -> takeOver(found, log, term))
+                .thenCompose(found -> isNeeded.getAsBoolean() ? takeOver(found, log, term) : completedFuture(null))
                 .thenRun(() -> terms.put(folder, term));
     }
 
