@@ -104,7 +104,8 @@ record FoundingRule(
         }
         return answers.isEmpty() || nodeId < answers.firstKey()
                 ? new Found()
-                : new Wait("waiting for broker " + answers.firstKey() + " to found the cluster");
+                : new Wait("waiting for broker " + answers.firstKey()
+                        + " to found the cluster; if an earlier release first started it, empty its log directories");
     }
 
     private static Optional<String> firstFoundingId(Collection<MetadataBegunResponse> answers) {

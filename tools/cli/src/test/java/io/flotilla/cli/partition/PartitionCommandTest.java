@@ -19,6 +19,7 @@ import io.flotilla.wire.message.RangeChecksumResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -215,6 +216,35 @@ class PartitionCommandTest extends CommandFixture {
             assertThat(out())
                     .isEqualTo("orders-0: replicas on brokers [1, 2] are NOT the same\n"
                             + "  broker 2, offsets 0 to 3: different: differs from 1 of 2 replicas\n");
+        }
+    }
+
+    @Test
+    void learnersOutvoteNoVoter() throws IOException {
+        try (FakeKafka voter = new FakeKafka();
+                FakeKafka second = new FakeKafka();
+                FakeKafka third = new FakeKafka()) {
+            answerCluster(voter, voter.bootstrap(), second.bootstrap(), third.bootstrap());
+            DescribeReplicasResponse replicas = ReportedReplicas.answer(
+                    1,
+                    ReportedReplicas.leading(1, 3, 4)
+                            .voters(List.of(1))
+                            .learners(List.of(2, 3))
+                            .assigned(List.of(1, 2, 3)));
+            voter.on(ApiKey.DESCRIBE_REPLICAS, DescribeReplicasRequest.class, request -> replicas);
+            voter.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> checksum(request, 4, 77));
+            Map.of(2, second, 3, third).forEach((id, learner) -> {
+                learner.on(
+                        ApiKey.DESCRIBE_REPLICAS,
+                        DescribeReplicasRequest.class,
+                        request ->
+                                DescribeReplicasResponse.builder().brokerId(id).build());
+                learner.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> checksum(request, 4, 78));
+            });
+
+            assertThat(flotilla("partition", "verify", "orders-0", "-b", voter.bootstrap()))
+                    .isEqualTo(1);
+            assertThat(out()).contains("  broker 2, ", "  broker 3, ").doesNotContain("  broker 1, ");
         }
     }
 

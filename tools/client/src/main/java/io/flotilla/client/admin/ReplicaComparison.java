@@ -43,7 +43,7 @@ public final class ReplicaComparison implements AutoCloseable {
         UNREACHABLE,
         /** Its broker found damage while reading; it is being repaired. */
         DAMAGED,
-        /** It holds something else than most others; on a tie, than the one compared with. */
+        /** It holds something else than most voters; on a tie, than the one compared with. */
         DIFFERENT,
         /** It has not committed so much yet, or no longer holds it. Nothing is wrong with that. */
         NOT_COMPARED
@@ -116,7 +116,7 @@ public final class ReplicaComparison implements AutoCloseable {
             answers.forEach((member, there) -> noteFailure(member, there, here.firstOffset(), findings));
             answers.values().removeIf(there -> there.errorCode() != ErrorCode.NONE.code());
             answers.put(reference, here);
-            judge(here, comparable(here, answers, findings), findings);
+            judge(here, comparable(here, answers, findings), replica.learners(), findings);
             endOffset = here.endOffset();
             next = here.lastIndex() + 1;
             last = -1;
@@ -172,11 +172,16 @@ public final class ReplicaComparison implements AutoCloseable {
         return comparable;
     }
 
-    /** Those that differ from the most frequent content are named. */
+    /** Names those that differ from the most frequent content. Learners only copy, so they outvote no voter. */
     private static void judge(
-            RangeChecksumResponse here, SortedMap<Integer, RangeChecksumResponse> answers, List<Finding> findings) {
+            RangeChecksumResponse here,
+            SortedMap<Integer, RangeChecksumResponse> answers,
+            List<Integer> learners,
+            List<Finding> findings) {
         Map<Long, Integer> votes = new HashMap<>();
-        answers.values().forEach(answer -> votes.merge(answer.checksum() ^ answer.bytes(), 1, Integer::sum));
+        boolean hasVoter = !learners.containsAll(answers.keySet());
+        answers.forEach((broker, answer) -> votes.merge(
+                answer.checksum() ^ answer.bytes(), hasVoter && learners.contains(broker) ? 0 : 1, Integer::sum));
         int most = Collections.max(votes.values());
         long ofReference = here.checksum() ^ here.bytes();
         long right = votes.get(ofReference) == most
@@ -186,9 +191,12 @@ public final class ReplicaComparison implements AutoCloseable {
                         .findFirst()
                         .orElseThrow()
                         .getKey();
+        long agreeing = answers.values().stream()
+                .filter(answer -> (answer.checksum() ^ answer.bytes()) == right)
+                .count();
         answers.forEach((broker, answer) -> {
             if ((answer.checksum() ^ answer.bytes()) != right) {
-                String message = "differs from %d of %d replicas".formatted(most, answers.size());
+                String message = "differs from %d of %d replicas".formatted(agreeing, answers.size());
                 findings.add(new Finding(broker, Kind.DIFFERENT, here.firstOffset(), here.endOffset(), message));
             }
         });
