@@ -80,6 +80,6 @@ final class CommitCheck {
         // A snapshot replaces the log before the core hears of it, which is when that is durable.
         PartitionLog log = replica.log();
         return replica.group().core().status().durableIndex() >= index
-                && (index < log.firstIndex() || index <= log.lastIndex() && log.termAt(index) == term);
+                && (index < log.firstIndex() || (index <= log.lastIndex() && log.termAt(index) == term));
     }
 }

@@ -19,7 +19,7 @@ public enum Excuse {
             20, "A replica answered its leader and then closed or lost its state, so nothing can confirm the answer."),
     LATE_ROLLBACK(3, "A broker on a restored volume stops when it learns of the rollback."),
     SUPERSEDED_METADATA(12, "A broker stops to replace metadata that a recovery gave up."),
-    RECOVERY_LOSS(33, "A restore, failover or forced recovery gives up the newest records and offsets."),
+    RECOVERY_LOSS(53, "A restore, failover or forced recovery gives up the newest records and offsets."),
     SPLIT_TRANSACTION(1, "Copies of different moments, or producers that outlive a restore, leave half a transaction."),
     LOST_OUTPUT(5, "A forced recovery, or copies of different moments, lose results whose input's offset survives."),
     LOST_ABORT(1, "Groups pass a transaction as aborted, and a forced recovery or a restore then gives up its marker."),
