@@ -106,7 +106,7 @@ public final class MetadataBirth {
         if (replica == null && hasLog) {
             throw new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, "the metadata log is being opened");
         }
-        return joinsLate || replica != null && replica.quorum().status().term() > 0;
+        return joinsLate || (replica != null && replica.quorum().status().term() > 0);
     }
 
     /** Says whom this broker waits for before it creates its metadata log; null if it does not wait. Any thread. */
@@ -122,7 +122,7 @@ public final class MetadataBirth {
     CompletableFuture<Collection<Integer>> members() {
         boolean isVoter = voters.contains(config.nodeId());
         reportNanos = nowNanos() + FIRST_REPORT_NANOS;
-        if (hasLog || !isVoter && cluster.identity().id() != null) {
+        if (hasLog || (!isVoter && cluster.identity().id() != null)) {
             members.complete(isVoter ? voters : List.of());
         } else if (config.isOnlyVoter() && config.get(BrokerProperties.VOTERS) != null) {
             loop.schedule(this::askVoters, SOLE_VOTER_LISTENS_MS);
@@ -143,11 +143,12 @@ public final class MetadataBirth {
         String knownId = own.id() != null ? own.id() : parts.peerLinks().callersCluster();
         ClusterIdentity known = new ClusterIdentity(knownId, own.foundingId());
         SortedMap<Integer, MetadataBegunResponse> answers = new TreeMap<>();
-        CompletableFuture.allOf(voters.stream()
+        var _ = CompletableFuture.allOf(voters.stream()
                         .filter(voter -> voter != config.nodeId())
                         .map(voter -> ask(voter, answers))
                         .toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(() -> take(rule.decide(known, answers), answers), loop);
+                .thenRunAsync(() -> take(rule.decide(known, answers), answers), loop)
+                .exceptionally(this::fail);
     }
 
     private CompletableFuture<Void> ask(int voter, Map<Integer, MetadataBegunResponse> answers) {
@@ -195,7 +196,7 @@ public final class MetadataBirth {
         CompletableFuture<Void> named = foundingId == null || cluster.identity().id() != null
                 ? CompletableFuture.completedFuture(null)
                 : cluster.adopt(foundingId).thenCompose(_ -> parts.peerLinks().redial());
-        named.whenCompleteAsync(
+        var _ = named.whenCompleteAsync(
                 (_, failure) -> {
                     if (failure == null) {
                         waitReason = null;
@@ -206,6 +207,11 @@ public final class MetadataBirth {
                     }
                 },
                 loop);
+    }
+
+    private @Nullable Void fail(Throwable failure) {
+        members.completeExceptionally(Futures.cause(failure));
+        return null;
     }
 
     private void askAgain(String reason) {
