@@ -19,6 +19,9 @@ final class UnsteadyStarts {
     private final SimWorld world;
     private final RandomGenerator random;
 
+    /** The starts and faults that have yet to happen. */
+    private int planned;
+
     UnsteadyStarts(SimWorld world) {
         this.world = world;
         this.random = world.newRandom();
@@ -35,6 +38,7 @@ final class UnsteadyStarts {
         }
         world.runFor(3 * MAX_DELAY_MS / 1_000);
         brokers.forEach(broker -> broker.disk().cancelCrash());
+        world.runUntil(() -> planned == 0, 2 * MAX_DELAY_MS / 1_000, () -> "a broker does not start again");
     }
 
     /** The founding follows the last start, so the faults aim at that moment. */
@@ -83,6 +87,10 @@ final class UnsteadyStarts {
     }
 
     private void after(long ms, Runnable action) {
-        world.after(ms * SimWorld.MILLIS, action);
+        planned++;
+        world.after(ms * SimWorld.MILLIS, () -> {
+            planned--;
+            action.run();
+        });
     }
 }
