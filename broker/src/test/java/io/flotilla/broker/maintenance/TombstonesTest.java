@@ -184,9 +184,9 @@ class TombstonesTest extends CompactedTopic {
         Path mark = DATA.resolve(TestCluster.TOPIC + "-0").resolve("outdated");
         SmallFiles.write(cluster.broker(follower).files, mark, ByteBuffer.allocate(0));
         cluster.start(follower);
-        assertThat(cluster.replica(follower).log().flags().isOutdated()).isTrue();
         cluster.loop.advance(5_000);
         assertThat(isReReplicated(follower)).isFalse();
+        assertThat(cluster.broker(follower).files.exists(mark)).isFalse();
     }
 
     @Test
