@@ -30,7 +30,7 @@ public enum Excuse {
     LOST_OBJECT(1, "A manifest names an object that the store has lost."),
     OUTDATED_MANIFEST(
             5, "A restored or recovered manifest names an object that the lost history has merged or deleted."),
-    MERGE_SOURCE(50, "A merge replaced an object, which needs no undo list and may await its sweep."),
+    MERGE_SOURCE(54, "A merge replaced an object, which needs no undo list and may await its sweep."),
     REBUILT_OBJECT(1, "A restored cluster writes a deleted object again, with the same bytes."),
     LAST_OF_RACK(1, "The operator cancels the decommission of a rack's last broker, which a reassignment needs."),
     UNFIT_LEADER(36, "A broker gets no leadership back for a while after a fault."),
