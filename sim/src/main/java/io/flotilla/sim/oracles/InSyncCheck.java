@@ -68,7 +68,7 @@ final class InSyncCheck {
             // One event can add an outgoing voter and then end the joint configuration.
             boolean votes = earlier.isVoter(node) || core.configuration().isVoter(node);
             boolean lags = follower == null || follower.group().core().status().durableIndex() < needed;
-            if (!votes || lags && !world.excuse(Excuse.VANISHED_REPLICA, !follows)) {
+            if (!votes || (lags && !world.excuse(Excuse.VANISHED_REPLICA, !follows))) {
                 world.fail(
                         Oracle.where(machine, leader) + " takes broker " + node
                                 + " for in sync, which lacks its vote or index " + needed,

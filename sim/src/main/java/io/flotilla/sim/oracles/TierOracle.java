@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -237,7 +236,7 @@ public final class TierOracle {
 
     /** Returns the objects that no manifest and no backup names. */
     private Set<String> orphans(List<SimBroker> brokers) {
-        SortedSet<String> orphans = new TreeSet<>(store.objects().keySet());
+        Set<String> orphans = new TreeSet<>(store.objects().keySet());
         orphans.removeIf(key -> !key.endsWith(".records"));
         for (SimBroker machine : brokers) {
             for (Replica replica : machine.broker().replicas().all()) {
