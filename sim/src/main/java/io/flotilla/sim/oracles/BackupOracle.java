@@ -12,6 +12,7 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectReader;
 import io.flotilla.log.remote.format.ObjectScan;
 import io.flotilla.log.remote.format.Piece;
+import io.flotilla.sim.world.Excuse;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
@@ -197,6 +198,13 @@ final class BackupOracle {
             return;
         }
         truth.saved = saved;
+        if (world.excuse(
+                Excuse.LOST_OBJECT,
+                savedKeys(truth)
+                        .anyMatch(
+                                key -> store.hasExpired(key) && !store.objects().containsKey(key)))) {
+            return;
+        }
         Map<String, Long> found = store.inspect(objects -> contents(truth)).table(saved);
         Map<String, Long> expected = truth.committed.table(saved);
         if (truth.readOffset >= Math.max(truth.askedOffset, saved.endOffset()) && !found.equals(expected)) {

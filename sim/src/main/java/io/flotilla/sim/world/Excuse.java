@@ -27,7 +27,7 @@ public enum Excuse {
     OUTLIVED_PRODUCER(1, "Brokers refuse a producer that kept running through a restore or a failover."),
     CLOSED_PRIMARY(7, "An old primary refuses producers, because its standby has failed over and closed it."),
     FORGOTTEN_BATCH(1, "A late retry is out of order, because compaction or a snapshot removed its batch."),
-    LOST_OBJECT(1, "A manifest names an object that the store has lost."),
+    LOST_OBJECT(1, "A manifest or a backup names an object that the store has lost."),
     OUTDATED_MANIFEST(
             5, "A restored or recovered manifest names an object that the lost history has merged or deleted."),
     MERGE_SOURCE(54, "A merge replaced an object, which needs no undo list and may await its sweep."),
