@@ -42,7 +42,6 @@ public final class TierOracle {
     /** By key, the event in which the store deleted an object. */
     private final Map<String, Long> deletedAt = new HashMap<>();
 
-    private boolean hasSuperseded;
     private long merges;
 
     /** The merged objects by folder since the cluster first came to rest; null before that. */
@@ -136,7 +135,6 @@ public final class TierOracle {
     }
 
     private void notePut(String key) {
-        hasSuperseded |= key.contains("superseded");
         String folder = folderOf(key);
         ObjectName name = ObjectName.parse(key.substring(folder.length())).orElse(null);
         if (name != null && isMerged(folder, name)) {
@@ -204,7 +202,7 @@ public final class TierOracle {
 
     /** What is not as it should be in a cluster at rest, in words, or null. */
     public @Nullable String unfinished(List<SimBroker> brokers) {
-        if (hasSuperseded) {
+        if (store.objects().keySet().stream().anyMatch(key -> key.contains("superseded"))) {
             return "a leader has taken its own history for another one, and superseded it";
         }
         for (SimBroker machine : brokers) {
