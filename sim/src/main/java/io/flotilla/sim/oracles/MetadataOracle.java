@@ -97,7 +97,8 @@ public final class MetadataOracle {
         for (int follower : view.inSync()) {
             Claim claim = new Claim(observer, id, follower, false);
             Doubt doubt = before.get(claim);
-            long needed = doubt == null ? committed : doubt.committed();
+            // A restore may have replaced the history in which the doubt arose by a shorter one.
+            long needed = doubt == null ? committed : Math.min(doubt.committed(), committed);
             if (follower != view.leader() && !holds(follower, id, needed) && isOverdue(claim, committed, before)) {
                 fail(
                         observer,
