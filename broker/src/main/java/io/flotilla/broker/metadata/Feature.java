@@ -14,7 +14,7 @@ public enum Feature {
      * The format of metadata records, peer messages, Raft entries and files. A release that adds any of these raises the highest
      * level by one, and puts each behind a {@link FormatGate} of that level.
      */
-    FORMAT("flotilla.version", FormatGate.FLOOR, 9),
+    FORMAT("flotilla.version", FormatGate.FLOOR, 10),
 
     /** The Kafka release whose protocol the cluster speaks; 30 is 4.3-IV0, and 33 is 4.4-IV2. Consoles show it as the cluster's version. */
     KAFKA_METADATA("metadata.version", 30, 33),

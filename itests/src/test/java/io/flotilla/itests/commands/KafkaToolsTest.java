@@ -350,11 +350,11 @@ final class KafkaToolsTest {
                             "flotilla.version SupportedMinVersion: 8 SupportedMaxVersion: 9 FinalizedVersionLevel: 8 Epoch: 1")
                     .containsPattern(
                             "metadata.version .* SupportedMaxVersion: 4.4-IV2 FinalizedVersionLevel: 4.3-IV0 ");
-            assertThat(features.and("upgrade", "--feature", "flotilla.version=9")
+            assertThat(features.and("upgrade", "--feature", "flotilla.version=10")
                             .run()
                             .orFail()
                             .output())
-                    .contains("flotilla.version was upgraded to 9.");
+                    .contains("flotilla.version was upgraded to 10.");
             Await.until(
                     "the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 9);
         }

@@ -16,7 +16,9 @@ public enum FormatGate {
     /** An older broker cannot read {@code max.connections.per.ip=0}. */
     ZERO_CONNECTIONS_PER_IP(9),
     /** Every broker gives a built-in dead-letter topic the ACLs of its source, and hides it from pattern subscribers. */
-    BUILT_IN_DEAD_LETTERS(9);
+    BUILT_IN_DEAD_LETTERS(9),
+    /** Coordinators store where each group starts in a topic, and tell the leaders of a queue's partitions. */
+    GROUP_STARTS(10);
 
     /** The oldest format version that a broker writes or speaks: the previous release's. Older data has readers and one migration. */
     public static final int FLOOR = 8;
