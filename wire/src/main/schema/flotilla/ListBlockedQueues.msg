@@ -13,4 +13,5 @@ response
     groupId      string
     topic        string         # the one that the jobs came from
     letters      int64
+    rejected     bool tag 0     # they point to rejected jobs
   keepsHidden    bool tag 1     # that group has unsent letters here, in a built-in topic that the sender may not describe

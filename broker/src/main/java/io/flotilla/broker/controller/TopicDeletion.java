@@ -113,14 +113,7 @@ final class TopicDeletion {
     /** Built-in dead-letter topics go with their source, or the readers of the next topic with its name would see its records. */
     private void removeWithDeadLetters(TopicInfo topic) {
         remove(topic);
-        String prefix = BuiltInDeadLetterTopic.prefixOf(topic.name());
-        state.topicsByName.tailMap(prefix).values().stream()
-                .takeWhile(other -> other.name().startsWith(prefix))
-                .filter(other -> BuiltInDeadLetterTopic.parse(other.name())
-                        .filter(builtIn -> builtIn.source().equals(topic.name()))
-                        .isPresent())
-                .filter(other -> !DeletionProtection.isOn(other.configs()))
-                .forEach(this::removeWithDeadLetters);
+        state.followersOf(topic.name()).forEach(this::removeWithDeadLetters);
     }
 
     private void remove(TopicInfo topic) {

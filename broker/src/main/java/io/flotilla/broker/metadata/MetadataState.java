@@ -148,6 +148,11 @@ public final class MetadataState implements Cloneable {
         };
     }
 
+    /** The built-in dead-letter topics of a topic, whether or not that exists. */
+    public List<TopicInfo> followersOf(String source) {
+        return TopicInfo.followersOf(source, topicsByName);
+    }
+
     /** An equal state that changes independently, and shares this one's collections. */
     MetadataState copy() {
         try {

@@ -27,6 +27,16 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
         return new TopicInfo(name, id, assignments, configs);
     }
 
+    static List<TopicInfo> followersOf(String source, SortedMap<String, TopicInfo> byName) {
+        return BuiltInDeadLetterTopic.prefixesOf(source).stream()
+                .flatMap(prefix ->
+                        byName.tailMap(prefix).values().stream().takeWhile(topic -> topic.name.startsWith(prefix)))
+                .filter(topic -> BuiltInDeadLetterTopic.parse(topic.name)
+                        .filter(builtIn -> builtIn.source().equals(source))
+                        .isPresent())
+                .toList();
+    }
+
     public int partitions() {
         return assignments.size();
     }

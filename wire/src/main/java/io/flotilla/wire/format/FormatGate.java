@@ -17,6 +17,8 @@ public enum FormatGate {
     ZERO_CONNECTIONS_PER_IP(9),
     /** Every broker gives a built-in dead-letter topic the ACLs of its source, and hides it from pattern subscribers. */
     BUILT_IN_DEAD_LETTERS(9),
+    /** Every broker knows the topic for rejected jobs, derives both built-in topics' settings, and searches their letters. */
+    LETTERS_FOLLOW_JOBS(10),
     /** Coordinators store where each group starts in a topic, and tell the leaders of a queue's partitions. */
     GROUP_STARTS(10);
 

@@ -3,21 +3,27 @@ package io.flotilla.wire.message;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The topic in which brokers keep the jobs of one topic that ran out of deliveries in a share group without a dead-letter topic. Its
- * name, {@code __dlq.TOPIC..GROUP}, is all that ties it to the two, so the form of the name must never change.
+ * A topic in which brokers keep the failed jobs of one topic and one share group. {@code __dlq.TOPIC..GROUP} has copies of the jobs that
+ * ran out of deliveries, and {@code __rej.TOPIC..GROUP} points to the rejected ones. The name is all that ties it to the two, so its form
+ * must never change.
  *
  * @param source the topic that the jobs came from
  * @param group the group's id, or the short form that {@link #of} gives an id that does not fit
+ * @param rejected whether it is the topic for rejected jobs
  */
 @NullMarked
-public record BuiltInDeadLetterTopic(String source, String group) {
+public record BuiltInDeadLetterTopic(String source, String group, boolean rejected) {
     private static final String PREFIX = "__dlq.";
+
+    /** As long as the other prefix, so that a group's id has the same form in both names. */
+    private static final String REJECTED_PREFIX = "__rej.";
 
     /** An encoded group id neither contains this nor starts with a dot, so the last one in a name ends the source. */
     private static final String SEPARATOR = "..";
@@ -29,8 +35,13 @@ public record BuiltInDeadLetterTopic(String source, String group) {
 
     private static final Pattern SHORT_FORM = Pattern.compile("~[0-9a-f]{32}\\z");
 
+    /** Creates the topic for jobs that ran out of deliveries. */
+    public BuiltInDeadLetterTopic(String source, String group) {
+        this(source, group, false);
+    }
+
     /**
-     * Returns the topic of a group. An id that does not fit is cut, and gets a tilde and its hash. So does one that looks like that
+     * Returns a group's topic for jobs that ran out of deliveries. An id that does not fit is cut, and gets a tilde and its hash. So does one that looks like that
      * result, so that no two groups share a topic. The name is still too long if the source leaves no room for the hash.
      */
     public static BuiltInDeadLetterTopic of(String source, String groupId) {
@@ -50,22 +61,29 @@ public record BuiltInDeadLetterTopic(String source, String group) {
         return topic;
     }
 
-    public boolean isOf(String groupId) {
-        return equals(of(source, groupId));
+    /** Returns the same source's and group's topic for rejected jobs. */
+    public BuiltInDeadLetterTopic ofRejected() {
+        return new BuiltInDeadLetterTopic(source, group, true);
     }
 
-    private boolean fits() {
+    public boolean isOf(String groupId) {
+        return group.equals(of(source, groupId).group);
+    }
+
+    /** Whether brokers accept a name of this length. */
+    public boolean fits() {
         return name().length() <= MAX_NAME_LENGTH;
     }
 
     /** Returns nothing for the name of any other topic. */
     public static Optional<BuiltInDeadLetterTopic> parse(String name) {
-        int separator = name.startsWith(PREFIX) ? name.lastIndexOf(SEPARATOR) : -1;
+        boolean rejected = name.startsWith(REJECTED_PREFIX);
+        int separator = rejected || name.startsWith(PREFIX) ? name.lastIndexOf(SEPARATOR) : -1;
         if (separator <= PREFIX.length()) {
             return Optional.empty();
         }
         return decode(name.substring(separator + SEPARATOR.length()))
-                .map(group -> new BuiltInDeadLetterTopic(name.substring(PREFIX.length(), separator), group))
+                .map(group -> new BuiltInDeadLetterTopic(name.substring(PREFIX.length(), separator), group, rejected))
                 .filter(topic -> !topic.group.isEmpty() && topic.name().equals(name));
     }
 
@@ -79,13 +97,13 @@ public record BuiltInDeadLetterTopic(String source, String group) {
     }
 
     /** Returns how the names of a source's built-in dead-letter topics start. Other names may start alike. */
-    public static String prefixOf(String source) {
-        return PREFIX + source + SEPARATOR;
+    public static List<String> prefixesOf(String source) {
+        return List.of(PREFIX + source + SEPARATOR, REJECTED_PREFIX + source + SEPARATOR);
     }
 
     /** Returns the topic's name, which may exceed the length that brokers accept. */
     public String name() {
-        StringBuilder name = new StringBuilder(prefixOf(source));
+        StringBuilder name = new StringBuilder((rejected ? REJECTED_PREFIX : PREFIX) + source + SEPARATOR);
         for (byte each : group.getBytes(StandardCharsets.UTF_8)) {
             boolean plain = each == '.'
                     ? name.charAt(name.length() - 1) != '.'

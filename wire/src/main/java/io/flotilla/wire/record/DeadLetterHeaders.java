@@ -28,6 +28,9 @@ public final class DeadLetterHeaders {
     /** How many headers the original has; present only if the letter copies the whole record. */
     public static final String HEADER_COUNT = "__dlq.errors.header.count";
 
+    /** The built-in topic that has the job's copy. A letter with this header only informs, and a redrive passes over it. */
+    public static final String KEPT_IN = "__dlq.errors.kept.in";
+
     /** Precedes the name of each copied header, so that a job's header cannot pass for the broker's. */
     public static final String COPY_PREFIX = "__dlq.header.";
 

@@ -31,7 +31,7 @@ public record KeptLetters(Partitions partitions, GroupPositions positions) {
                             reader.topicId().equals(id) && reader.groupId().equals(redriveGroup()))
                     .mapToLong(Reader::offset)
                     .reduce(start, Math::max);
-            return new Kept(topic.group(), topic.source(), end - sent);
+            return new Kept(topic.group(), topic.source(), end - sent, topic.rejected());
         }
     }
 

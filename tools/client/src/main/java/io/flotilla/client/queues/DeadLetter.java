@@ -35,9 +35,10 @@ public record DeadLetter(
     /** Where the original record is, or was. */
     public record Origin(TopicPartition partition, long offset) {}
 
-    /** Returns nothing for a record that is no letter of this group. */
+    /** Returns nothing for a record that is no letter of this group, or whose job has another letter in a built-in topic. */
     public static Optional<DeadLetter> of(String group, TopicPartition partition, Record record) {
-        if (!header(record, DeadLetterHeaders.GROUP).equals(group)) {
+        if (!header(record, DeadLetterHeaders.GROUP).equals(group)
+                || !header(record, DeadLetterHeaders.KEPT_IN).isEmpty()) {
             return Optional.empty();
         }
         return origin(record)
