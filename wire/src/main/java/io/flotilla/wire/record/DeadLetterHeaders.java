@@ -34,6 +34,12 @@ public final class DeadLetterHeaders {
     /** Precedes the name of each copied header, so that a job's header cannot pass for the broker's. */
     public static final String COPY_PREFIX = "__dlq.header.";
 
+    /**
+     * The producer epoch of a batch of letters that a broker wrote. Any writer of a topic can imitate headers, but brokers refuse this
+     * mark from users whose rights are limited. Such a batch has no producer id, so readers ignore its epoch.
+     */
+    public static final short BROKER_EPOCH = (short) 0xDEAD;
+
     private DeadLetterHeaders() {}
 
     /**

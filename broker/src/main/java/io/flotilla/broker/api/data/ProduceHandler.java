@@ -30,6 +30,7 @@ import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordProbe;
 import io.netty.buffer.ByteBuf;
@@ -134,6 +135,13 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             answers.set(slot, found.id(), ProduceResult.failed(ErrorCode.INVALID_RECORD, "no records"));
             return;
         }
+        if (!context.permissions().isUnlimited() && isMarkedAsLetters(records)) {
+            answers.set(
+                    slot,
+                    found.id(),
+                    ProduceResult.failed(ErrorCode.INVALID_RECORD, "its producer epoch marks a broker's dead letters"));
+            return;
+        }
         ReplicaView replica = found.replica();
         RecordChecker.Check quick = checks.begin(topic.name(), replica);
         boolean accepted = answers.validation.acceptsAtOnce(records, replica.limits(), probe(quick));
@@ -161,6 +169,13 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                         append(topic, found, verdict.batch(), extendedNanos, slot, answers);
                     }
                 })));
+    }
+
+    /** A redrive trusts the mark, and writes the letters' jobs with its own user's rights. */
+    private static boolean isMarkedAsLetters(ByteBuf records) {
+        return records.readableBytes() >= RecordBatch.HEADER_BYTES
+                && new RecordBatch().wrap(records, records.readerIndex()).producerEpoch()
+                        == DeadLetterHeaders.BROKER_EPOCH;
     }
 
     private static RecordProbe probe(RecordChecker.Check schemas) {

@@ -31,7 +31,8 @@ final class DeadLetterBatch implements AutoCloseable {
     /** Bounds the two lengths of one header. */
     private static final int HEADER_OVERHEAD_BYTES = 10;
 
-    private final RecordBatchBuilder builder = new RecordBatchBuilder(new UnpooledByteBufAllocator(false));
+    private final RecordBatchBuilder builder = new RecordBatchBuilder(new UnpooledByteBufAllocator(false))
+            .producer(RecordBatch.NO_PRODUCER_ID, DeadLetterHeaders.BROKER_EPOCH, RecordBatch.NO_SEQUENCE);
     private final Origin origin;
     private final List<DeadLetter> letters;
     private final int maxBytes;
