@@ -11,3 +11,4 @@ response
   obstacle       string     # why a pause cannot stop this group, as a clause; empty if it can
   busyMembers    []string   # the ids of the members that may still read; empty for a share group
   pendingOffsets bool       # an open transaction has committed offsets
+  withoutPosition string tag 0   # a partition that a member holds, and in which a pause would make it skip records; empty if none

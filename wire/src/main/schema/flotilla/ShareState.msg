@@ -9,6 +9,7 @@ request
   partition    int32
   leaderEpoch  int32
   create       bool    # if false, a missing state is GROUP_ID_NOT_FOUND
+  startOffset  int64 = -1 tag 0   # for a created state; -1 leaves it to the leader
 
 response
   errorCode  int16

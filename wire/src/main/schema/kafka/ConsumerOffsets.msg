@@ -19,7 +19,7 @@ data OffsetCommitValue versions 0-4 flexible 4+
   safeOffset       int64   4+ = -1 tag 10003 ignorable   # of a copied offset: where a failover resumes, if that is earlier; not in Kafka
   safeMetadata     string  4+ tag 10004 ignorable   # what the group committed with that offset; not in Kafka
   partitionTerm    int32   4+ tag 10005 ignorable   # the partition's term when the offset was stored; negated if it had no leader; or 0; not in Kafka
-  topicPartitions  int32   4+ tag 10006 ignorable   # partitions from this number on were added while the group read the topic, or 0; not in Kafka
+  topicPartitions  int32   4+ tag 10006 ignorable   # the topic's partition count at the group's first offset there, or 0; not in Kafka
 
 data GroupMetadataKey versions 0
   group  string

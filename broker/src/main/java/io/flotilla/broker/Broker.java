@@ -149,7 +149,7 @@ public final class Broker {
         all.add(shareState);
         MemoryHealthComponent memory = new MemoryHealthComponent(parts, groups, transactions, shareState);
         all.add(memory);
-        all.add(new ConfigComponent(parts, controller.leader(), shareState.offsets()));
+        all.add(new ConfigComponent(parts, controller.leader(), shareState.offsets(), shareState.groupCoordinator()));
         ShareComponent share = new ShareComponent(parts, shareState.store());
         all.add(share);
         all.add(new ShareGroupComponent(parts, groups, shareState.offsets()));

@@ -171,13 +171,27 @@ class LaggingCoordinatorTest {
 
     private void pauseUnnoticed() {
         assertThat(cluster.await(commit(5))).isEqualTo(ErrorCode.NONE);
+        var paused = pause();
+        cluster.runUntil(() -> !cluster.image(controller).groupConfigs(group).isEmpty());
         cluster.network.block(SimBroker.host(controller), SimBroker.host(coordinator));
-        assertDone(
+        assertThat(cluster.await(paused)).isEqualTo(ErrorCode.NONE);
+        assertThat(cluster.image(coordinator).groupConfigs(group)).isEmpty();
+    }
+
+    private CompletableFuture<ErrorCode> pause() {
+        return cluster.call(
+                third,
                 ConfigRequests.group(group, Map.of("paused", "true")),
                 1,
                 IncrementalAlterConfigsResponse.class,
-                answer -> answer.responses().get(0).errorCode());
-        assertThat(cluster.image(coordinator).groupConfigs(group)).isEmpty();
+                answer -> ErrorCode.of(answer.responses().get(0).errorCode()));
+    }
+
+    @Test
+    void aPauseNeedsTheCoordinatorsWordThatItSkipsNothing() {
+        cluster.network.block(SimBroker.host(controller), SimBroker.host(coordinator));
+        assertThat(cluster.await(pause())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(cluster.image(controller).groupConfigs(group)).isEmpty();
     }
 
     private ErrorCode describePause(int broker) {

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.properties.GroupKeys;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The two settings that pause a group. They are independent, so the end of a live seek never ends an operator's pause.
@@ -26,6 +27,17 @@ public record PauseSetting(boolean indefinite, long untilMs) {
                 : new PauseSetting(
                         paused != null && GroupKeys.PAUSED.property().parse(paused),
                         until == null ? 0 : GroupKeys.PAUSED_UNTIL_MS.property().parse(until));
+    }
+
+    /** Whether setting this value on a group pauses it at a time. An invalid value does not, because the controller refuses it. */
+    public static boolean startsPause(String name, @Nullable String value, long nowMs) {
+        try {
+            return value != null
+                    && NAMES.contains(name)
+                    && of(Map.of(name, value)).appliesAt(nowMs);
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
     }
 
     public boolean appliesAt(long nowMs) {

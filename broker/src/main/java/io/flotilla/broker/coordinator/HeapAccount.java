@@ -102,6 +102,11 @@ public final class HeapAccount {
         count(charge.holder, growth + (long) ENTRY_BYTES * (charges.size() - idsBefore));
     }
 
+    /** Whether less than a quarter of the memory is free. State that is only kept as a favour must then go. */
+    public boolean isShort() {
+        return memory.isFull() || !memory.isWithinLimit(memory.limitBytes() / 4);
+    }
+
     long bytes() {
         return bytes;
     }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.coordinator;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -19,4 +20,16 @@ public interface Timers {
 
     /** Calls the timer off if there is one. */
     void cancel(Object key);
+
+    /** Runs the command once, when the work has ended in any way, or after so many milliseconds. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callbacks cannot fail.
+    default void whenDone(CompletableFuture<?> work, long timeoutMs, Supplier<? extends Outcome<?>> command) {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        schedule(over, timeoutMs, () -> Outcome.read(over.complete(true)));
+        work.whenComplete((result, failure) -> over.complete(true));
+        over.thenRun(() -> execute(() -> {
+            cancel(over);
+            return command.get();
+        }));
+    }
 }

@@ -8,7 +8,11 @@ import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
+import io.flotilla.broker.group.offsets.Origin;
 import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.group.offsets.PositionEvent;
+import io.flotilla.broker.group.offsets.PositionEvent.Mirroring;
+import io.flotilla.broker.group.offsets.Positions;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -41,7 +45,6 @@ final class CopiedOffsets {
     private final PendingOffsets pending;
     private final GroupSettings settings;
     private final Clock clock;
-    private final AddedPartitions added;
     private final RecoveredOffsets recovered;
     private final Supplier<MetadataImage> metadata;
 
@@ -51,7 +54,6 @@ final class CopiedOffsets {
             PendingOffsets pending,
             GroupSettings settings,
             Clock clock,
-            AddedPartitions added,
             RecoveredOffsets recovered,
             Supplier<MetadataImage> metadata) {
         this.groups = groups;
@@ -59,7 +61,6 @@ final class CopiedOffsets {
         this.pending = pending;
         this.settings = settings;
         this.clock = clock;
-        this.added = added;
         this.recovered = recovered;
         this.metadata = metadata;
     }
@@ -89,15 +90,11 @@ final class CopiedOffsets {
             SafeOffset before =
                     group != null && known ? group.offsets.safeOffset(topic.name(), each.partition()) : null;
             SafeOffset safe = safeOffset(each, before);
-            if (stored != null && known && stored.copyRound() > round) {
+            CommittedOffset offset = copyOf(
+                    source.groupId(), new TopicPartition(topic.name(), topic.id(), each.partition()), each, round);
+            if (!offset.equals(Positions.after(known ? stored : null, new PositionEvent.Copy(offset)))) {
                 result = ErrorCode.STALE_CONTROLLER_EPOCH;
             } else if (each.last() || !isCurrent(stored, each) || !safe.equals(before)) {
-                CommittedOffset offset = copyOf(
-                        source.groupId(),
-                        new TopicPartition(topic.name(), topic.id(), each.partition()),
-                        each.offset(),
-                        each.metadata(),
-                        round);
                 records.add(GroupRecords.copiedOffset(source.groupId(), topic.name(), each.partition(), offset, safe));
             }
         }
@@ -112,35 +109,34 @@ final class CopiedOffsets {
     }
 
     /** Has no leader epoch: the source's would make consumers wait for ever for one that high. */
-    CommittedOffset copyOf(String groupId, TopicPartition partition, long offset, String metadata, long round) {
+    private CommittedOffset copyOf(
+            String groupId, TopicPartition partition, CopyGroupOffsetsRequest.Offset source, long round) {
         Group group = groups.get(groupId);
-        int topicPartitions = added.topicPartitions(group == null ? new OffsetTable() : group.offsets, partition);
         return new CommittedOffset(
-                offset,
+                source.offset(),
                 -1,
-                metadata,
+                source.metadata(),
                 clock.millis(),
                 CommittedOffset.NO_EXPIRY,
                 partition.topicId(),
-                round,
-                recovered.term(partition),
-                topicPartitions,
+                new Origin.Copied(round).packed(),
+                recovered.term(partition).packed(),
+                Offsets.knownPartitions(group == null ? new OffsetTable() : group.offsets, partition, metadata.get()),
                 0,
                 0);
     }
 
-    /** Returns the {@linkplain CommittedOffset#handover handover} to store with a client's commit. */
-    long handover(OffsetTable table, TopicPartition partition) {
-        MirrorTopic mirror = metadata.get().mirrors().topic(partition.topicId());
+    /** Returns the event of a failover in one partition. */
+    PositionEvent failover(TopicPartition partition, SafeOffset safe, long logStart, long round) {
+        return new PositionEvent.Failover(safe, logStart, round, clock.millis(), recovered.term(partition));
+    }
+
+    Mirroring mirroring(UUID topicId) {
+        MirrorTopic mirror = metadata.get().mirrors().topic(topicId);
         if (mirror == null) {
-            return CommittedOffset.NO_HANDOVER;
+            return Mirroring.NONE;
         }
-        CommittedOffset before = table.get(partition.topic(), partition.partition());
-        if (before == null || !before.isFor(partition.topicId())) {
-            // The group has started here without any of its progress at the source.
-            return mirror.stage().copies() ? 0 : CommittedOffset.NO_HANDOVER;
-        }
-        return before.copied() ? before.offset() : before.handover();
+        return mirror.stage().copies() ? Mirroring.COPYING : Mirroring.ENDED;
     }
 
     /** Whether the group has made progress at the source that {@link #copy} no longer takes. */
@@ -163,7 +159,7 @@ final class CopiedOffsets {
         if (stored == null || !stored.isFor(topicId)) {
             return withoutOffset;
         }
-        return stored.handover() == CommittedOffset.NO_HANDOVER ? stored.offset() : stored.handover();
+        return stored.origin() instanceof Origin.TakenOver(long handover) ? handover : stored.offset();
     }
 
     /** Whether an offset must not expire: its link exists, or its topic still waits for a failover. */

@@ -5,12 +5,15 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.classic.Group;
 import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.PositionEvent;
+import io.flotilla.broker.group.offsets.Positions;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -65,27 +68,20 @@ public final class FailoverRewinds {
         List<MachineRecord> records = copied.isUsedHere(groupId)
                 ? List.of()
                 : entries(groupId, logStarts.keySet())
-                        .filter(entry -> entry.newest().copyRound() < round)
-                        .map(entry -> rewound(groupId, entry, round, logStarts))
+                        .flatMap(entry -> rewound(groupId, entry, round, logStarts).stream())
                         .toList();
         return Outcome.ofMany(records, records.size());
     }
 
-    private MachineRecord rewound(String groupId, Entry entry, long round, Map<UUID, List<Long>> logStarts) {
+    private Optional<MachineRecord> rewound(String groupId, Entry entry, long round, Map<UUID, List<Long>> logStarts) {
         UUID topicId = entry.newest().topicId();
         List<Long> starts = logStarts.getOrDefault(topicId, List.of());
         long start = entry.partition() < starts.size() ? starts.get(entry.partition()) : 0;
-        SafeOffset resumed = entry.safe().movedTo(Math.max(start, entry.safe().offset()));
-        return GroupRecords.offset(
-                groupId,
-                entry.topic(),
-                entry.partition(),
-                copied.copyOf(
-                        groupId,
-                        new TopicPartition(entry.topic(), topicId, entry.partition()),
-                        resumed.offset(),
-                        resumed.metadata(),
-                        round));
+        PositionEvent failover = copied.failover(
+                new TopicPartition(entry.topic(), topicId, entry.partition()), entry.safe(), start, round);
+        return Optional.ofNullable(Positions.after(entry.newest(), failover))
+                .filter(resumed -> !resumed.equals(entry.newest()))
+                .map(resumed -> GroupRecords.offset(groupId, entry.topic(), entry.partition(), resumed));
     }
 
     private Stream<Entry> entries(String groupId, Set<UUID> topics) {

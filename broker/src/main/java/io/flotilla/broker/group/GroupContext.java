@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * @param metadata returns the broker's newest image
  * @param background runs work that would hold up the event loop; results return through {@link Timers#execute}
  * @param maxBatchBytes returns the limit for the records of one atomic command
+ * @param members is available once the machine is built
  */
 @NullMarked
 public record GroupContext(
@@ -30,7 +31,8 @@ public record GroupContext(
         GroupIds ids,
         HeapAccount heap,
         IntSupplier maxBatchBytes,
-        RebalanceLog rebalances) {
+        RebalanceLog rebalances,
+        Supplier<MemberListener> members) {
     /** Returns whether a group's settings ask for a pause now. */
     public boolean isPaused(String groupId) {
         return PauseSetting.of(metadata.get().groupConfigs(groupId)).appliesAt(clock.millis());

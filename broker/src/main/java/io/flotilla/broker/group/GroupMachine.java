@@ -30,6 +30,7 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.group.offsets.StartRecords;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.internaltopic.CoordinatorMachine;
 import io.flotilla.broker.resume.SafeOffset;
@@ -38,6 +39,8 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeGroupHistoryResponse;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
+import io.flotilla.wire.message.DescribeQueueStartsRequest;
+import io.flotilla.wire.message.DescribeQueueStartsResponse;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.OffsetCommitKey;
 import io.flotilla.wire.message.OffsetCommitValue;
@@ -81,9 +84,10 @@ public final class GroupMachine implements CoordinatorMachine {
     private final Offsets offsets;
     private final Pauses pauses;
     private final CopiedOffsets copied;
-    private final AddedPartitions added;
+    private final StartTable startTable;
+    private final Beginnings beginnings;
+    private final StartRequests starts;
     private final RecoveredOffsets recovered;
-    private final GroupWalks walks;
     private final Retention retention;
     private final HeapAccount account;
     private final RebalanceLog history;
@@ -116,14 +120,20 @@ public final class GroupMachine implements CoordinatorMachine {
                 ids,
                 account,
                 maxBatchBytes,
-                history);
+                history,
+                this::beginnings);
         this.pauses = new Pauses(groups, context, pending);
         this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::shouldPause, history);
         this.joins = new Joins(groups, settings, clock, random, timers, rebalances, account);
         this.membership = new Membership(groups, rebalances);
-        this.added = new AddedPartitions(context, pending, plugins.recoveries());
+        GroupFacts facts = new GroupFacts(groups, ids, pending);
+        HandedStarts handed = new HandedStarts();
+        this.startTable = new StartTable(context);
+        Starts derived = new Starts(context, facts, startTable);
+        this.beginnings = new Beginnings(context, facts, startTable, derived, handed, plugins);
+        this.starts = new StartRequests(context, facts, startTable, derived, handed, beginnings);
         this.recovered = new RecoveredOffsets(groups, pending, plugins, timers);
-        this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, added, recovered, plugins.metadata());
+        this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, recovered, plugins.metadata());
         this.offsets = new Offsets(
                 groups,
                 ids,
@@ -133,13 +143,22 @@ public final class GroupMachine implements CoordinatorMachine {
                 pending,
                 copied,
                 pauses,
-                added,
+                starts,
                 recovered,
                 plugins.metadata());
-        this.walks = new GroupWalks(groups, context);
-        this.retention = new Retention(ids, offsets, settings, timers, walks);
+        GroupWalks walks = new GroupWalks(groups, context);
+        this.retention = new Retention(
+                offsets,
+                new OffsetExpiry(context, settings, facts, startTable, derived, copied),
+                beginnings,
+                plugins.logs(),
+                walks);
 
         plugins.types().forEach(type -> ids.add(type.apply(context)));
+    }
+
+    private MemberListener beginnings() {
+        return beginnings;
     }
 
     /** Returns the groups of a type that {@link GroupPlugins} names. */
@@ -182,6 +201,10 @@ public final class GroupMachine implements CoordinatorMachine {
 
     private Outcome<JoinResult> joinClassic(JoinCommand command) {
         ids.requireHeap(command.groupId(), joins.growth(command));
+        Group group = groups.get(command.groupId());
+        if (group == null || group.member(command.member().memberId()) == null) {
+            beginnings.memberJoined(command.groupId());
+        }
         return joins.join(command);
     }
 
@@ -220,7 +243,16 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     public Outcome<DescribeGroupPauseResponse> describePause(String groupId) {
-        return Outcome.read(pauses.describe(groupId));
+        return Outcome.read(pauses.describe(groupId, starts));
+    }
+
+    /** Returns where groups start in partitions without an offset. */
+    public Starts starts() {
+        return starts.starts();
+    }
+
+    public Outcome<DescribeQueueStartsResponse> describeQueueStarts(DescribeQueueStartsRequest request) {
+        return Outcome.read(starts.describeQueue(request));
     }
 
     /** Returns a group's recent rebalances, and when it committed the topics that the caller may describe. */
@@ -253,10 +285,10 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     /**
-     * The committed offset of each partition in order, null where there is none.
+     * The committed offset or start of each partition in order, null where there is neither.
      *
      * @param requireStable whether {@link CommittedOffset#UNSTABLE} replaces offsets that a transaction may still change
-     * @throws CoordinatorException COORDINATOR_LOAD_IN_PROGRESS while an offset awaits the check after a recovery
+     * @throws CoordinatorException COORDINATOR_LOAD_IN_PROGRESS while an offset or a start awaits its check
      */
     public Outcome<List<CommittedOffset>> fetch(
             String groupId, List<TopicPartition> partitions, boolean requireStable) {
@@ -282,7 +314,7 @@ public final class GroupMachine implements CoordinatorMachine {
         return this;
     }
 
-    /** All committed offsets by topic and partition. */
+    /** All committed offsets and {@linkplain Starts#areListed listed} starts, by topic and partition. */
     public Outcome<SortedMap<String, SortedMap<Integer, CommittedOffset>>> fetchAll(
             String groupId, boolean requireStable) {
         return Outcome.read(offsets.fetchAll(groupId, requireStable));
@@ -315,7 +347,9 @@ public final class GroupMachine implements CoordinatorMachine {
         if (type != null) {
             return type.hasMembers(groupId)
                     ? Outcome.read(ErrorCode.NON_EMPTY_GROUP)
-                    : type.delete(groupId).after(group == null ? List.of() : offsets.forgetGroup(group));
+                    : type.delete(groupId)
+                            .after(group == null ? List.of() : offsets.forgetGroup(group))
+                            .after(startTable.forget(groupId));
         }
         if (group == null) {
             return Outcome.read(ErrorCode.GROUP_ID_NOT_FOUND);
@@ -323,7 +357,7 @@ public final class GroupMachine implements CoordinatorMachine {
         if (group.state() != GroupState.EMPTY) {
             return Outcome.read(ErrorCode.NON_EMPTY_GROUP);
         }
-        return Outcome.ofMany(offsets.forgetGroup(group), ErrorCode.NONE);
+        return Outcome.ofMany(offsets.forgetGroup(group), ErrorCode.NONE).after(startTable.forget(groupId));
     }
 
     /** All groups here. */
@@ -379,11 +413,6 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     @Override
-    public void topicsGrew(Map<String, Integer> before) {
-        walks.walk(group -> added.startsAfterGrowth(group, before));
-    }
-
-    @Override
     public void partitionsRecovered() {
         recovered.checkAll();
     }
@@ -414,6 +443,8 @@ public final class GroupMachine implements CoordinatorMachine {
                 case GroupRecords.OLD_OFFSET_TYPE, GroupRecords.OFFSET_TYPE ->
                     replayOffset(offsetKeys.read(key), record.value(), producerId);
                 case GroupRecords.GROUP_TYPE -> replayGroup(GroupRecords.readGroupKey(key), record.value());
+                case StartRecords.TOPIC_START_TYPE, StartRecords.LAST_JOIN_TYPE ->
+                    startTable.replay(recordType, key, record.value());
                 default ->
                     ids.types().stream()
                             .filter(type -> type.stores(recordType))
@@ -439,7 +470,7 @@ public final class GroupMachine implements CoordinatorMachine {
         ids.types().forEach(GroupType::loaded);
         pauses.loaded();
         retention.start();
-        walks.walk(added::startsAfterLoad);
+        beginnings.loaded();
         recovered.checkAll();
         account.loaded();
     }
@@ -488,6 +519,7 @@ public final class GroupMachine implements CoordinatorMachine {
 
     private void replayGroup(String groupId, ByteBuf value) {
         Group known = groups.get(groupId);
+        beginnings.membersChanged(groupId);
         if (value == null) {
             boolean keepsOffsets = known != null && !known.offsets.isEmpty();
             ids.replaceClassic(groupId, keepsOffsets ? new Group(groupId, known.offsets) : null);

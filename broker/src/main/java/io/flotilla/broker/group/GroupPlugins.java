@@ -1,6 +1,7 @@
 package io.flotilla.broker.group;
 
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.MetadataImage;
 import java.util.List;
@@ -22,8 +23,9 @@ public record GroupPlugins(
         Supplier<CompletableFuture<Void>> refreshed,
         Executor background,
         Recoveries recoveries,
+        LogBounds logs,
         List<Function<GroupContext, GroupType>> types) {
     /** Classic groups only. */
-    public static final GroupPlugins NONE =
-            new GroupPlugins(() -> MetadataImage.EMPTY, Futures::done, Runnable::run, Recoveries.NONE, List.of());
+    public static final GroupPlugins NONE = new GroupPlugins(
+            () -> MetadataImage.EMPTY, Futures::done, Runnable::run, Recoveries.NONE, LogBounds.NONE, List.of());
 }

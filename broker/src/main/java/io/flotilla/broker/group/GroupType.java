@@ -3,6 +3,7 @@ package io.flotilla.broker.group;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.classic.ClassicProtocol;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
@@ -71,9 +72,14 @@ public interface GroupType {
     /** Returns the topics that the members read. Their offsets neither expire nor can be deleted. */
     Set<String> subscribedTopics(String groupId);
 
-    /** Returns, by topic, one more than the highest partition that a member is assigned; nothing if members get other work. */
-    default Map<String, Integer> assignedPartitions(String groupId) {
-        return Map.of();
+    /** Returns whether a member holds a partition and fetches its offset. Not needed for members that always commit. */
+    default boolean isAssigned(String groupId, PartitionId partition) {
+        return false;
+    }
+
+    /** Returns whether the broker knows that the group starts at the end of a partition with older records. */
+    default boolean resetsToEnd(String groupId) {
+        return false;
     }
 
     /** Returns whether a pause stops the members of such groups. */

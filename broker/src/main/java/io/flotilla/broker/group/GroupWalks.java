@@ -36,14 +36,21 @@ final class GroupWalks {
 
     /** Writes each group's records. It asks for a group again if they did not fit the turn. */
     void walk(Function<Group, List<MachineRecord>> recordsOf) {
-        step("walk " + walks++, new ArrayDeque<>(ids.all()), recordsOf);
+        walk(recordsOf, () -> {});
     }
 
-    private void step(String key, Deque<String> left, Function<Group, List<MachineRecord>> recordsOf) {
+    /** Likewise, and runs {@code atEnd} in the last turn. */
+    void walk(Function<Group, List<MachineRecord>> recordsOf, Runnable atEnd) {
+        step("walk " + walks++, new ArrayDeque<>(ids.all()), recordsOf, atEnd);
+    }
+
+    private void step(String key, Deque<String> left, Function<Group, List<MachineRecord>> recordsOf, Runnable atEnd) {
         timers.schedule(key, 0, () -> {
             List<MachineRecord> records = turn(left, recordsOf);
-            if (!left.isEmpty()) {
-                step(key, left, recordsOf);
+            if (left.isEmpty()) {
+                atEnd.run();
+            } else {
+                step(key, left, recordsOf, atEnd);
             }
             return new Outcome<>(records, null);
         });

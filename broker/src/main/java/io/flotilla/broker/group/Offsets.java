@@ -1,6 +1,5 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
@@ -16,7 +15,10 @@ import io.flotilla.broker.group.classic.Subscription;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
+import io.flotilla.broker.group.offsets.Origin;
 import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.group.offsets.PositionEvent;
+import io.flotilla.broker.group.offsets.Positions;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -24,9 +26,9 @@ import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeGroupHistoryResponse;
 import io.flotilla.wire.message.OffsetCommitKey;
-import io.flotilla.wire.message.RedriveGroups;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +49,7 @@ final class Offsets {
     private final PendingOffsets pending;
     private final CopiedOffsets copied;
     private final Pauses pauses;
-    private final AddedPartitions added;
+    private final StartRequests starts;
     private final RecoveredOffsets recovered;
     private final Supplier<MetadataImage> images;
 
@@ -60,7 +62,7 @@ final class Offsets {
             PendingOffsets pending,
             CopiedOffsets copied,
             Pauses pauses,
-            AddedPartitions added,
+            StartRequests starts,
             RecoveredOffsets recovered,
             Supplier<MetadataImage> images) {
         this.groups = groups;
@@ -71,7 +73,7 @@ final class Offsets {
         this.pending = pending;
         this.copied = copied;
         this.pauses = pauses;
-        this.added = added;
+        this.starts = starts;
         this.recovered = recovered;
         this.images = images;
     }
@@ -87,6 +89,9 @@ final class Offsets {
         }
         if (error != ErrorCode.NONE) {
             return Outcome.read(Collections.nCopies(command.offsets().size(), error));
+        }
+        if (!transactional && Pauses.setsFirstOffsets(command) && starts.table().isDurable()) {
+            return starts.setFirstOffsets(command);
         }
         Member member = group == null ? null : group.member(command.member().memberId());
         if (member != null && !transactional) {
@@ -115,19 +120,20 @@ final class Offsets {
                 continue;
             }
             TopicPartition partition = each.partition();
-            long origin = CommittedOffset.origin(0, copied.handover(stored, partition));
-            CommittedOffset offset = new CommittedOffset(
+            CommittedOffset sent = new CommittedOffset(
                     each.offset(),
                     each.leaderEpoch(),
                     metadata,
                     now,
                     expiry,
                     partition.topicId(),
-                    origin,
-                    recovered.term(partition),
-                    added.topicPartitions(stored, partition),
+                    Origin.Local.CLIENT.packed(),
+                    recovered.term(partition).packed(),
+                    knownPartitions(stored, partition, images.get()),
                     0,
                     0);
+            CommittedOffset offset = Positions.after(
+                    stored.get(partition), new PositionEvent.Commit(sent, copied.mirroring(partition.topicId())));
             long replaced = liveSeek ? pauses.replacedBy(stored, each) : LiveSeek.NONE;
             records.add(
                     GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset, replaced));
@@ -137,6 +143,14 @@ final class Offsets {
         }
         ids.requireHeap(command.groupId(), growth);
         return new Outcome<>(records, results);
+    }
+
+    /** Returns the {@link CommittedOffset#knownPartitions} for a new offset; 0 if the topic is unknown. */
+    static int knownPartitions(OffsetTable table, TopicPartition partition, MetadataImage image) {
+        TopicInfo topic = image.topic(partition.topicId());
+        return topic == null
+                ? 0
+                : table.knownPartitions(topic.name(), topic.id()).orElse(topic.partitions());
     }
 
     Outcome<List<ErrorCode>> seek(CommitCommand command, Principal caller) {
@@ -236,10 +250,11 @@ final class Offsets {
         return error == ErrorCode.REBALANCE_IN_PROGRESS ? ErrorCode.NONE : error;
     }
 
-    /** The committed offset of each partition in order, null where there is none. */
+    /** The committed offset or start of each partition in order, null where there is neither. */
     List<CommittedOffset> fetch(String groupId, List<TopicPartition> partitions, boolean requireStable) {
         Group group = groups.get(groupId);
         List<CommittedOffset> found = new ArrayList<>(partitions.size());
+        List<TopicPartition> withoutOffset = new ArrayList<>();
         for (TopicPartition each : partitions) {
             CommittedOffset offset = group == null ? null : group.offsets.get(each.topic(), each.partition());
             if (requireStable && pending.contains(groupId, each.topic(), each.partition())) {
@@ -248,8 +263,13 @@ final class Offsets {
                 recovered.requireChecked(groupId, each.topic(), each.partition(), offset);
                 found.add(offset);
             } else {
-                found.add(group == null ? null : added.unwrittenStart(group, each));
+                found.add(null);
+                withoutOffset.add(each);
             }
+        }
+        Map<TopicPartition, CommittedOffset> derived = starts.fetch(groupId, withoutOffset);
+        for (int i = 0; !derived.isEmpty() && i < found.size(); i++) {
+            found.set(i, derived.getOrDefault(partitions.get(i), found.get(i)));
         }
         if (group != null) {
             pauses.fetched(group, partitions);
@@ -257,13 +277,14 @@ final class Offsets {
         return found;
     }
 
-    /** A copy of all offsets of the group. */
+    /** A copy of all offsets and listed starts of the group. */
     SortedMap<String, SortedMap<Integer, CommittedOffset>> fetchAll(String groupId, boolean requireStable) {
         SortedMap<String, SortedMap<Integer, CommittedOffset>> all = new TreeMap<>();
         Group group = groups.get(groupId);
         if (group != null) {
             group.offsets.topics().forEach((topic, partitions) -> all.put(topic, new TreeMap<>(partitions)));
         }
+        starts.addTo(all, groupId);
         if (requireStable) {
             for (OffsetCommitKey key : pending.keys(groupId)) {
                 if (all.containsKey(key.topic())) {
@@ -331,6 +352,7 @@ final class Offsets {
         boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
         Set<String> subscribed = type == null ? Subscription.topics(group) : type.subscribedTopics(groupId);
         List<MachineRecord> records = new ArrayList<>();
+        Map<String, List<Integer>> deleted = new LinkedHashMap<>();
         List<ErrorCode> results = new ArrayList<>(partitions.size());
         for (TopicPartition each : partitions) {
             if (hasMembers && (subscribed == null || subscribed.contains(each.topic()))) {
@@ -341,8 +363,10 @@ final class Offsets {
                     || pending.contains(groupId, each.topic(), each.partition())) {
                 records.add(GroupRecords.offsetTombstone(groupId, each.topic(), each.partition()));
             }
+            deleted.computeIfAbsent(each.topic(), topic -> new ArrayList<>()).add(each.partition());
             results.add(ErrorCode.NONE);
         }
+        deleted.forEach((topic, numbers) -> records.addAll(0, starts.starts().withoutOffsets(groupId, topic, numbers)));
         return Outcome.ofMany(records, EachResult.of(results));
     }
 
@@ -384,61 +408,5 @@ final class Offsets {
             }
         });
         return records;
-    }
-
-    /**
-     * Tombstones for offsets whose time is over (KIP-211): those of a group without members, counted from when the last one
-     * left, and those of topics that a stable group of consumers no longer reads. None goes sooner after its commit: who is no member,
-     * or resets offsets, commits to groups that have long been empty.
-     */
-    List<MachineRecord> forgetExpired(Group group) {
-        if (RedriveGroups.includes(group.id) || pauses.isRequested(group.id)) {
-            return new ArrayList<>();
-        }
-        GroupType type = ids.typeOf(group.id);
-        if (type != null) {
-            return type.hasMembers(group.id)
-                    ? forgetExpired(group, type.subscribedTopics(group.id), Group.NO_TIMESTAMP)
-                    : forgetExpired(group, Set.of(), type.assignedAt(group.id));
-        }
-        boolean simple = group.protocolType == null;
-        boolean empty = group.state() == GroupState.EMPTY;
-        Set<String> subscribed = empty ? Set.of() : Subscription.topics(group);
-        if (!simple && !empty && (group.state() != GroupState.STABLE || subscribed == null)) {
-            return new ArrayList<>();
-        }
-        return forgetExpired(group, subscribed, !simple && empty ? group.stateTimestamp() : Group.NO_TIMESTAMP);
-    }
-
-    private List<MachineRecord> forgetExpired(Group group, Set<String> subscribed, long emptySince) {
-        List<MachineRecord> records = new ArrayList<>();
-        group.offsets.topics().forEach((topic, partitions) -> {
-            boolean unused = added.areUnusedStarts(partitions);
-            if ((unused || !subscribed.contains(topic)) && !holdsRetention(group, topic)) {
-                partitions.forEach((partition, offset) -> {
-                    if ((unused || isExpired(offset, emptySince))
-                            && !copied.isKept(offset)
-                            && !pending.contains(group.id, topic, partition)) {
-                        records.add(GroupRecords.offsetTombstone(group.id, topic, partition));
-                    }
-                });
-            }
-        });
-        return records;
-    }
-
-    /** Without its offsets, a holder could restart at the topic's end and skip the records that were kept for it. */
-    private boolean holdsRetention(Group group, String topicName) {
-        TopicInfo topic = images.get().topic(topicName);
-        return topic != null && RetentionHold.of(topic.configs()).groups().contains(group.id);
-    }
-
-    private boolean isExpired(CommittedOffset offset, long emptySince) {
-        long now = clock.millis();
-        if (offset.expireTimestamp() != CommittedOffset.NO_EXPIRY) {
-            return now >= offset.expireTimestamp();
-        }
-        return now - Math.max(emptySince, offset.commitTimestamp())
-                >= settings.offsetsRetentionMs().getAsLong();
     }
 }

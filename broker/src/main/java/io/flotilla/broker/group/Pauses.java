@@ -46,7 +46,7 @@ final class Pauses {
                 && pending.keys(groupId).isEmpty();
     }
 
-    DescribeGroupPauseResponse describe(String groupId) {
+    DescribeGroupPauseResponse describe(String groupId, StartRequests starts) {
         PauseSetting setting = PauseSetting.of(context.metadata().get().groupConfigs(groupId));
         long now = context.clock().millis();
         return DescribeGroupPauseResponse.builder()
@@ -56,6 +56,10 @@ final class Pauses {
                 .obstacle(obstacle(groupId))
                 .busyMembers(busyMembers(groupId))
                 .pendingOffsets(!pending.keys(groupId).isEmpty())
+                .withoutPosition(
+                        obstacle(groupId).isEmpty()
+                                ? starts.assignedWithoutPosition(groupId).orElse("")
+                                : "")
                 .build();
     }
 
@@ -77,7 +81,7 @@ final class Pauses {
 
     /** Returns whether the group has an offset in a partition, or an open transaction has one for it. */
     boolean hasOffset(String groupId, OffsetTable table, TopicPartition partition) {
-        return stored(table, partition) != null || pending.contains(groupId, partition.topic(), partition.partition());
+        return table.get(partition) != null || pending.contains(groupId, partition.topic(), partition.partition());
     }
 
     /** Returns whether an idle member's commit only repeats stored or superseded offsets. */
@@ -123,7 +127,7 @@ final class Pauses {
         if (earlier != null) {
             return earlier.replaced();
         }
-        CommittedOffset before = stored(table, commit.partition());
+        CommittedOffset before = table.get(commit.partition());
         return Math.max(0, before == null ? commit.offset() : before.offset());
     }
 
@@ -164,18 +168,13 @@ final class Pauses {
     }
 
     private static boolean isStored(OffsetTable table, CommitCommand.OffsetToCommit commit) {
-        CommittedOffset stored = stored(table, commit.partition());
+        CommittedOffset stored = table.get(commit.partition());
         return stored != null && stored.offset() == commit.offset();
     }
 
     private static @Nullable LiveSeek seek(OffsetTable table, TopicPartition partition) {
         LiveSeek seek = table.seek(partition.topic(), partition.partition());
-        return seek != null && stored(table, partition) != null ? seek : null;
-    }
-
-    private static @Nullable CommittedOffset stored(OffsetTable table, TopicPartition partition) {
-        CommittedOffset stored = table.get(partition.topic(), partition.partition());
-        return stored != null && stored.isFor(partition.topicId()) ? stored : null;
+        return seek != null && table.get(partition) != null ? seek : null;
     }
 
     private List<String> busyMembers(String groupId) {

@@ -7,7 +7,10 @@ import io.flotilla.broker.group.classic.Group;
 import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.group.offsets.PositionEvent;
+import io.flotilla.broker.group.offsets.Positions;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.internaltopic.PositionTerm;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.internaltopic.Recoveries.Check;
 import io.flotilla.broker.internaltopic.Rewinds;
@@ -18,6 +21,7 @@ import io.flotilla.broker.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -45,7 +49,7 @@ final class RecoveredOffsets implements Rewinds.Positions {
     }
 
     /** Returns the {@link CommittedOffset#term} for a commit. */
-    int term(TopicPartition partition) {
+    PositionTerm term(TopicPartition partition) {
         return recoveries.term(new PartitionId(partition.topicId(), partition.partition()));
     }
 
@@ -105,9 +109,10 @@ final class RecoveredOffsets implements Rewinds.Positions {
     private static Optional<MachineRecord> limit(
             Group group, String topic, CommittedOffset offset, Check check, long end) {
         int partition = check.partition().partition();
-
-        if (offset.offset() <= end) {
-            group.offsets.replace(topic, partition, offset.limitedTo(end, check.passedTerm()));
+        CommittedOffset moved =
+                Objects.requireNonNull(Positions.after(offset, new PositionEvent.Recovery(end, check.term())));
+        if (moved.offset() == offset.offset()) {
+            group.offsets.replace(topic, partition, moved);
             return Optional.empty();
         }
         LOG.info(
@@ -117,7 +122,6 @@ final class RecoveredOffsets implements Rewinds.Positions {
                 partition,
                 offset.offset(),
                 end);
-        CommittedOffset moved = offset.limitedTo(end, check.term());
         return Optional.of(GroupRecords.copiedOffset(
                 group.id, topic, partition, moved, group.offsets.safeOffset(topic, partition)));
     }

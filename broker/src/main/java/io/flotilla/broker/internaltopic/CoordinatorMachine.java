@@ -12,9 +12,6 @@ public interface CoordinatorMachine extends StateMachine {
         return Outcome.read(null);
     }
 
-    /** Takes the topics that have more partitions than in the previous metadata image: their earlier counts, by name. */
-    default void topicsGrew(Map<String, Integer> before) {}
-
     /** Learns that the metadata has recorded a forced recovery. */
     default void partitionsRecovered() {}
 

@@ -380,7 +380,6 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
             return;
         }
         Map<String, UUID> deleted = new LinkedHashMap<>();
-        Map<String, Integer> grown = new LinkedHashMap<>();
         boolean recovered = false;
         for (UUID id : image.topicsChangedSince(before)) {
             TopicInfo old = before.topic(id);
@@ -388,14 +387,8 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
             if (old != null && now == null) {
                 deleted.put(old.name(), id);
             } else if (old != null && now != null) {
-                if (now.partitions() > old.partitions()) {
-                    grown.put(now.name(), old.partitions());
-                }
                 recovered |= now.wasRecoveredSince(old);
             }
-        }
-        if (!grown.isEmpty()) {
-            tellAll(machine -> machine.topicsGrew(grown));
         }
         if (recovered) {
             tellAll(CoordinatorMachine::partitionsRecovered);

@@ -73,14 +73,14 @@ public final class Rewinds {
         return new CheckPendingException();
     }
 
-    /** A position awaits its check, which usually takes one round trip. */
+    /** A position or a start awaits a check, which usually takes one round trip. */
     public static final class CheckPendingException extends CoordinatorException {
         private static final long serialVersionUID = 1L;
 
-        private CheckPendingException() {
+        public CheckPendingException() {
             super(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                    "the coordinator is checking the group's positions after a recovery or a restart");
+                    "the coordinator is checking the group's positions with the partitions' leaders");
         }
     }
 

@@ -46,12 +46,6 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
         return partition >= 0 && partition < partitions();
     }
 
-    /** Whether a partition was added to the topic after its creation. */
-    public boolean wasAdded(int partition) {
-        return assignments.get(partition).founding().offset()
-                > assignments.get(0).founding().offset();
-    }
-
     /** Whether the metadata has recorded a forced recovery of a partition since an earlier state of this topic. */
     public boolean wasRecoveredSince(TopicInfo earlier) {
         return IntStream.range(0, Math.min(partitions(), earlier.partitions()))

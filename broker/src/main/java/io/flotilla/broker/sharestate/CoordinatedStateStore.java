@@ -15,35 +15,45 @@ import io.flotilla.wire.message.WriteShareStateRequest;
 import io.flotilla.wire.message.WriteShareStateResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The store whose state lives with the share coordinators, on whichever broker they are. */
 public final class CoordinatedStateStore implements ShareStateStore {
     private final CoordinatorClient shareCoordinator;
     private final CoordinatorClient groupCoordinator;
+    private final QueueStarts starts;
     private final Clock clock;
     private final Counter writes;
 
     /** Creates the store; {@code writes} counts the committed writes. */
-    public CoordinatedStateStore(
-            CoordinatorClient shareCoordinator, CoordinatorClient groupCoordinator, Clock clock, Counter writes) {
+    public CoordinatedStateStore(CoordinatorClient shareCoordinator, QueueStarts starts, Clock clock, Counter writes) {
         this.shareCoordinator = shareCoordinator;
-        this.groupCoordinator = groupCoordinator;
+        this.groupCoordinator = starts.groupCoordinator();
+        this.starts = starts;
         this.clock = clock;
         this.writes = writes;
     }
 
     @Override
     public CompletableFuture<Loaded> read(ShareKey key, int term) {
-        return read(key, term, false)
+        return read(key, term, null)
                 .exceptionallyCompose(failure -> CoordinatorException.errorOf(failure) == ErrorCode.GROUP_ID_NOT_FOUND
-                        ? requireMembers(key.groupId()).thenCompose(nothing -> read(key, term, true))
+                        ? requireMembers(key.groupId())
+                                .thenCompose(nothing -> starts.of(key))
+                                .thenCompose(start -> read(key, term, start))
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private CompletableFuture<Loaded> read(ShareKey key, int term, boolean create) {
+    /** @param start what to create if there is no state; null creates none */
+    private CompletableFuture<Loaded> read(ShareKey key, int term, @Nullable ShareState start) {
         PartitionId partition = key.partition();
-        ReadShareStateRequest request =
-                new ReadShareStateRequest(key.groupId(), partition.topicId(), partition.partition(), term, create);
+        ReadShareStateRequest request = new ReadShareStateRequest(
+                key.groupId(),
+                partition.topicId(),
+                partition.partition(),
+                term,
+                start != null,
+                start == null ? -1 : start.startOffset());
         return shareCoordinator
                 .call(key.groupId(), ApiKey.READ_SHARE_STATE, request, ReadShareStateResponse::errorCode)
                 .thenApply(response -> Snapshot.decode(response.state()))

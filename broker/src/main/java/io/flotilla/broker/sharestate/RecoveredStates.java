@@ -2,6 +2,7 @@ package io.flotilla.broker.sharestate;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.internaltopic.PositionTerm;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.internaltopic.Recoveries.Check;
 import io.flotilla.broker.internaltopic.Rewinds;
@@ -51,7 +52,10 @@ final class RecoveredStates implements Rewinds.Positions {
     private Optional<MachineRecord> limit(String groupId, Snapshot stored, Check check, long end) {
         Snapshot next = stored.limitedTo(end, check.term());
         if (next.newest().equals(stored.newest()) && next.leaderEpoch() == stored.leaderEpoch()) {
-            groups.apply(groupId).replace(check.partition(), stored.inTerm(check.passedTerm()));
+            groups.apply(groupId)
+                    .replace(
+                            check.partition(),
+                            stored.inTerm(PositionTerm.orLater(check.term().number())));
             return Optional.empty();
         }
         LOG.info(

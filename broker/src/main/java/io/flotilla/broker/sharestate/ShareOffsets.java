@@ -26,6 +26,7 @@ public final class ShareOffsets {
     private static final int MAX_COPY_BYTES = 1 << 20;
 
     private final CoordinatorClient coordinator;
+    private final QueueStarts starts;
     private final MetadataCache metadata;
     private final Supplier<CompletableFuture<Void>> refreshed;
 
@@ -47,15 +48,16 @@ public final class ShareOffsets {
         }
     }
 
-    /** Creates the client; {@code refreshed} completes once {@code metadata} has all that was committed when it was called. */
+    /** Creates the client; {@code refreshed} completes once the metadata has all that was committed when it was called. */
     public ShareOffsets(
-            CoordinatorClient coordinator, MetadataCache metadata, Supplier<CompletableFuture<Void>> refreshed) {
+            CoordinatorClient coordinator, QueueStarts starts, Supplier<CompletableFuture<Void>> refreshed) {
         this.coordinator = coordinator;
-        this.metadata = metadata;
+        this.starts = starts;
+        this.metadata = starts.metadata();
         this.refreshed = refreshed;
     }
 
-    /** Returns the group's position in each partition for which it has state. */
+    /** Returns the group's position in each partition for which it has state or a known start. */
     public CompletableFuture<Map<PartitionId, Position>> list(String groupId) {
         return list(groupId, false);
     }
@@ -63,7 +65,7 @@ public final class ShareOffsets {
     /** Like the shorter form; {@code withStates} adds each partition's whole state. */
     public CompletableFuture<Map<PartitionId, Position>> list(String groupId, boolean withStates) {
         return callIfTopicExists(request(groupId).withStates(withStates).build())
-                .thenApply(response -> {
+                .thenCombine(starts.all(groupId), (response, known) -> {
                     Map<PartitionId, Position> positions = new LinkedHashMap<>();
                     for (ShareOffsetsResponse.Position one : response.positions()) {
                         positions.put(
@@ -74,6 +76,10 @@ public final class ShareOffsets {
                                         one.finishedCount(),
                                         one.state() == null ? null : ShareState.decode(one.state())));
                     }
+                    known.forEach((partition, start) -> positions.merge(
+                            partition,
+                            new Position(start.startOffset(), -1, 0, withStates ? start : null),
+                            (stored, unfetched) -> stored.startOffset() < 0 ? unfetched : stored));
                     return positions;
                 });
     }

@@ -8,6 +8,7 @@ import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.internaltopic.CoordinatorMachine;
+import io.flotilla.broker.internaltopic.PositionTerm;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.internaltopic.Rewinds;
 import io.flotilla.broker.memory.HeapSize;
@@ -46,7 +47,7 @@ public final class ShareStateMachine implements CoordinatorMachine {
     private static final short KEY_VERSION = 0;
 
     /** A share partition's key, entry and snapshot, without ranges. */
-    private static final int STATE_BYTES = 192;
+    private static final int STATE_BYTES = 208;
 
     private static final int RANGE_BYTES = 44;
 
@@ -93,7 +94,12 @@ public final class ShareStateMachine implements CoordinatorMachine {
             return refuseRead(ErrorCode.GROUP_ID_NOT_FOUND);
         }
         if (stored != null
-                && recoveries.check(partition, stored.term(), stored.storedMs(), request.leaderEpoch()) != null) {
+                && recoveries.check(
+                                partition,
+                                stored.term(),
+                                stored.storedMs(),
+                                new PositionTerm.Led(request.leaderEpoch()))
+                        != null) {
             throw rewinds.postpone(request.groupId());
         }
         if (stored != null && request.leaderEpoch() < stored.leaderEpoch()) {
@@ -101,7 +107,7 @@ public final class ShareStateMachine implements CoordinatorMachine {
         }
         heap.require(request.groupId(), stored == null ? STATE_BYTES : 0, false);
         long now = clock.millis();
-        byte[] value = (stored == null ? created(partition, initialState(request.groupId(), partition), now) : stored)
+        byte[] value = (stored == null ? created(partition, initialState(request, partition), now) : stored)
                 .readIn(request.leaderEpoch())
                 .encode(now);
         return new Outcome<>(
@@ -113,13 +119,16 @@ public final class ShareStateMachine implements CoordinatorMachine {
         return Snapshot.created(nowMs, partitionCounts.applyAsInt(partition.topicId()), state);
     }
 
-    /** A partition that was added while the group read the topic starts at 0, or the group would skip what came before its first fetch. */
-    private ShareState initialState(String groupId, PartitionId partition) {
-        boolean added = partitionsOf(groupId).entrySet().stream()
+    /** The group's other states may show that the partition was added later. Its coordinator misses that if a link or a seek wrote those. */
+    private ShareState initialState(ReadShareStateRequest request, PartitionId partition) {
+        boolean added = partitionsOf(request.groupId()).entrySet().stream()
                 .filter(sibling -> sibling.getKey().topicId().equals(partition.topicId()))
                 .mapToInt(sibling -> sibling.getValue().topicPartitions())
                 .anyMatch(count -> count > 0 && count <= partition.partition());
-        return added ? ShareState.startingAt(0) : ShareState.UNSTARTED;
+        if (added) {
+            return ShareState.startingAt(0);
+        }
+        return request.startOffset() < 0 ? ShareState.UNSTARTED : ShareState.startingAt(request.startOffset());
     }
 
     private static Outcome<ReadShareStateResponse> refuseRead(ErrorCode error) {

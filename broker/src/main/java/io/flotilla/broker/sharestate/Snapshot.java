@@ -1,6 +1,7 @@
 package io.flotilla.broker.sharestate;
 
 import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.internaltopic.PositionTerm;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.ShareSnapshotValue;
 import io.netty.buffer.ByteBuf;
@@ -29,15 +30,24 @@ record Snapshot(
         ShareState state,
         long copyRound,
         @Nullable ShareState ahead,
-        int term,
+        PositionTerm term,
         long storedMs) {
     static Snapshot created(long nowMs, int topicPartitions, ShareState state) {
-        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state, 0, null, 0, nowMs);
+        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state, 0, null, PositionTerm.unknown(), nowMs);
     }
 
     Snapshot readIn(int leaderTerm) {
         return new Snapshot(
-                createdMs, topicPartitions, stateEpoch + 1, 0, leaderTerm, state, 0, null, leaderTerm, storedMs);
+                createdMs,
+                topicPartitions,
+                stateEpoch + 1,
+                0,
+                leaderTerm,
+                state,
+                0,
+                null,
+                new PositionTerm.Led(leaderTerm),
+                storedMs);
     }
 
     Snapshot resetTo(long startOffset) {
@@ -59,7 +69,7 @@ record Snapshot(
                 storedMs);
     }
 
-    Snapshot inTerm(int newTerm) {
+    Snapshot inTerm(PositionTerm newTerm) {
         return new Snapshot(
                 createdMs,
                 topicPartitions,
@@ -74,7 +84,7 @@ record Snapshot(
     }
 
     /** Returns the snapshot for a log whose records changed from {@code endOffset} on. A restore may also have lowered the log's term. */
-    Snapshot limitedTo(long endOffset, int newTerm) {
+    Snapshot limitedTo(long endOffset, PositionTerm newTerm) {
         ShareState safe = state.before(endOffset);
         ShareState newest = newest().before(endOffset);
         return new Snapshot(
@@ -82,7 +92,7 @@ record Snapshot(
                 topicPartitions,
                 stateEpoch + 1,
                 0,
-                Math.min(leaderEpoch, Math.abs(newTerm)),
+                Math.min(leaderEpoch, newTerm.number()),
                 safe,
                 copyRound,
                 newest.equals(safe) ? null : newest,
@@ -108,7 +118,7 @@ record Snapshot(
                 .createTimestamp(createdMs)
                 .topicPartitions(topicPartitions)
                 .copyRound(copyRound)
-                .partitionTerm(term)
+                .partitionTerm(term.packed())
                 .writeTimestamp(nowMs)
                 .stateEpoch(stateEpoch)
                 .snapshotEpoch(sequence)
@@ -135,7 +145,7 @@ record Snapshot(
                 ShareState.of(value),
                 value.copyRound(),
                 value.newest() == null ? null : ShareState.decode(value.newest()),
-                value.partitionTerm(),
+                PositionTerm.unpack(value.partitionTerm()),
                 value.writeTimestamp());
     }
 }

@@ -13,6 +13,7 @@ import io.flotilla.broker.group.consumer.Caller;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.Origin;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.RecordType;
@@ -323,7 +324,7 @@ class CopiedOffsetsTest {
         bed.image = Controllers.withBrokers(1).image();
         commit(20);
         bed.image = metadata.image();
-        assertThat(stored().handover()).isEqualTo(CommittedOffset.NO_HANDOVER);
+        assertThat(stored().origin()).isEqualTo(Origin.Local.CLIENT);
         commit(21);
 
         assertThat(isAhead(21)).isFalse();

@@ -17,6 +17,7 @@ import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.group.share.ShareRules;
 import io.flotilla.broker.group.streams.StreamsGroups;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
@@ -101,12 +102,13 @@ class DeploymentRatchetTest {
                     Futures::done,
                     loop,
                     Recoveries.NONE,
+                    LogBounds.NONE,
                     List.of(
                             context -> new ConsumerGroups(context, ConsumerSettings.of(config)),
                             context -> new ShareGroups(context, new ShareRules(configs, size, rebalances), null),
                             context -> new StreamsGroups(
                                     context, configs, size, rebalances, logs -> new CompletableFuture<>())));
-            GroupSettings settings = GroupSettings.of(config, () -> 3_600_000);
+            GroupSettings settings = GroupSettings.of(config, () -> 3_600_000, () -> false);
             host = new MachineHost<>(
                     "offsets-0",
                     (term, timers, maxBatchBytes) -> new GroupMachine(

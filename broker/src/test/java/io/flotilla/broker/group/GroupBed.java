@@ -18,6 +18,7 @@ import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.classic.SyncCommand;
 import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
@@ -54,6 +55,11 @@ public final class GroupBed {
 
     /** What the next coordinator knows of partitions' terms. */
     Recoveries recoveries = Recoveries.NONE;
+
+    /** How the next coordinator reaches partitions' leaders. */
+    LogBounds logs = LogBounds.NONE;
+
+    boolean keepsUnread;
 
     private int uuids;
 
@@ -168,8 +174,8 @@ public final class GroupBed {
     }
 
     private MachineHost<GroupMachine> host(int maxSize) {
-        GroupSettings settings =
-                new GroupSettings(6_000, 300_000, maxSize, DELAY_MS, () -> RETENTION_MS, CHECK_MS, 100);
+        GroupSettings settings = new GroupSettings(
+                6_000, 300_000, maxSize, DELAY_MS, () -> RETENTION_MS, () -> keepsUnread, CHECK_MS, 100);
         return new MachineHost<>(
                 "offsets-0",
                 (term, timers, maxBatchBytes) -> new GroupMachine(
@@ -179,7 +185,7 @@ public final class GroupBed {
                         timers,
                         maxBatchBytes,
                         heap,
-                        new GroupPlugins(() -> image, Futures::done, Runnable::run, recoveries, types)),
+                        new GroupPlugins(() -> image, Futures::done, Runnable::run, recoveries, logs, types)),
                 loop);
     }
 

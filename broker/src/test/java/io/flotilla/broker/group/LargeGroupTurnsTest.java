@@ -12,6 +12,7 @@ import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.group.share.ShareRules;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metrics.Metrics;
@@ -53,6 +54,7 @@ class LargeGroupTurnsTest {
             Futures::done,
             Runnable::run,
             Recoveries.NONE,
+            LogBounds.NONE,
             List.of(
                     context -> new ConsumerGroups(context, ConsumerSettings.of(CONFIG)),
                     context -> new ShareGroups(context, shareRules, id -> Futures.done()))));

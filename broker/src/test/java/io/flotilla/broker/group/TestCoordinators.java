@@ -44,8 +44,8 @@ public final class TestCoordinators {
                 return isAlive(brokerId);
             }
         };
-        GroupSettings settings =
-                new GroupSettings(6_000, 300_000, 100, 0, () -> GroupBed.RETENTION_MS, GroupBed.CHECK_MS, 100);
+        GroupSettings settings = new GroupSettings(
+                6_000, 300_000, 100, 0, () -> GroupBed.RETENTION_MS, () -> false, GroupBed.CHECK_MS, 100);
         groups = new GroupCoordinators(
                 settings,
                 heap,

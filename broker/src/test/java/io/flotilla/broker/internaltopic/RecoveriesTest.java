@@ -30,7 +30,8 @@ class RecoveriesTest {
 
     private long endOfHistory() {
         Recoveries recoveries = log.recoveries(STORED_MS);
-        Recoveries.Check check = recoveries.check(log.id, 1, STORED_MS, log.term());
+        Recoveries.Check check =
+                recoveries.check(log.id, new PositionTerm.Led(1), STORED_MS, new PositionTerm.Led(log.term()));
         return recoveries.ends(List.of(check)).join().get(check);
     }
 }

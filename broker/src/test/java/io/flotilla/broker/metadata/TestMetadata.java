@@ -3,6 +3,7 @@ package io.flotilla.broker.metadata;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.Message;
@@ -11,6 +12,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -35,6 +37,16 @@ public final class TestMetadata implements MetadataCache {
                 .partitions(Collections.nCopies(partitions, partition))
                 .build());
         return image.topic(name);
+    }
+
+    /** Adds a topic of one partition that comes from a backup with so many records. */
+    public void restoreTopic(String name, long records) {
+        apply(new ClusterRestoreRecord(new UUID(77, ids + 1), new UUID(78, 1), 1, List.of(records)));
+        addTopic(name, 1);
+    }
+
+    public void setFormatVersion(int version) {
+        apply(image.features().with(Map.of(Feature.FORMAT, version)).toRecord());
     }
 
     public void addPartitions(String name, int count) {

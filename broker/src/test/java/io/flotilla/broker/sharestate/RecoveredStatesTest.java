@@ -66,7 +66,7 @@ class RecoveredStatesTest {
     }
 
     private CompletableFuture<Snapshot> tryRead() {
-        var request = new ReadShareStateRequest(GROUP, log.id.topicId(), 0, log.term(), true);
+        var request = new ReadShareStateRequest(GROUP, log.id.topicId(), 0, log.term(), true, -1);
         return submit(machine -> machine.read(request)).thenApply(response -> Snapshot.decode(response.state()));
     }
 

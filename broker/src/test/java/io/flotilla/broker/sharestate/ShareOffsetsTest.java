@@ -40,7 +40,7 @@ class ShareOffsetsTest {
             new TestLiveness(1, 1),
             () -> {});
     private final CoordinatorClient client = new CoordinatorClient(coordinators, this::call, loop, loop, 1_000);
-    private final ShareOffsets offsets = new ShareOffsets(client, metadata, Futures::done);
+    private final ShareOffsets offsets = new ShareOffsets(client, new QueueStarts(client, metadata), Futures::done);
     private int requests;
 
     @BeforeEach
@@ -77,7 +77,8 @@ class ShareOffsetsTest {
         await(offsets.reset(GROUP, Map.of(new PartitionId(TOPIC, 0), 5L)));
         TestMetadata lagging = new TestMetadata();
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
-        CompletableFuture<?> deleted = new ShareOffsets(client, lagging, () -> refreshed).deleteGroup(GROUP);
+        CompletableFuture<?> deleted =
+                new ShareOffsets(client, new QueueStarts(client, lagging), () -> refreshed).deleteGroup(GROUP);
         lagging.addBroker(1);
         lagging.addTopic(ShareCoordinators.TOPIC, 1);
         refreshed.complete(null);
@@ -90,7 +91,7 @@ class ShareOffsetsTest {
     void aBrokerThatCannotCatchUpDoesNotClaimThatThereIsNoState() {
         var cutOff = new ShareOffsets(
                 client,
-                new TestMetadata(),
+                new QueueStarts(client, new TestMetadata()),
                 () -> CompletableFuture.failedFuture(new IllegalStateException("no leader")));
 
         assertThat(cutOff.list(GROUP)).isCompletedExceptionally();

@@ -198,7 +198,7 @@ class ShareStateMachineTest {
     void newStateNeedsHeapAndDeletedStateFreesIt() {
         Snapshot first = read(1);
         long others = TestMemory.exhaust(heap);
-        assertThat(submit(machine -> machine.read(new ReadShareStateRequest(GROUP, TOPIC, 1, 1, true))))
+        assertThat(submit(machine -> machine.read(new ReadShareStateRequest(GROUP, TOPIC, 1, 1, true, -1))))
                 .isCompletedExceptionally();
         ShareOffsetsRequest reset = offsets()
                 .resets(List.of(new ShareOffsetsRequest.Reset(TOPIC, 1, 0)))
@@ -234,12 +234,12 @@ class ShareStateMachineTest {
     }
 
     private ReadShareStateResponse tryRead(UUID topic, int term, boolean create) {
-        return submit(machine -> machine.read(new ReadShareStateRequest(GROUP, topic, 0, term, create)))
+        return submit(machine -> machine.read(new ReadShareStateRequest(GROUP, topic, 0, term, create, -1)))
                 .getNow(null);
     }
 
     private ShareState firstState(UUID topic, int partition) {
-        var response = submit(machine -> machine.read(new ReadShareStateRequest(GROUP, topic, partition, 1, true)));
+        var response = submit(machine -> machine.read(new ReadShareStateRequest(GROUP, topic, partition, 1, true, -1)));
         return Snapshot.decode(response.getNow(null).state()).state();
     }
 

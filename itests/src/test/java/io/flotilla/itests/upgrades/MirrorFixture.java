@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.broker.group.classic.GroupRecords;
+import io.flotilla.broker.group.offsets.Origin;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.connection.KafkaClient;
@@ -287,8 +288,8 @@ final class MirrorFixture {
         assertThat(StoredLog.records(data, OFFSETS_TOPIC))
                 .filteredOn(record ->
                         record.keyText().contains("moved") && record.keyText().contains(COPYING))
-                .extracting(record -> GroupRecords.readOffset(record.value()).handover())
-                .containsOnly(0L);
+                .extracting(record -> GroupRecords.readOffset(record.value()).origin())
+                .containsOnly(new Origin.TakenOver(0));
         assertThat(topicRecords(data)).anyMatch(ClusterMirrorTopicRecord::allowsSplitGroups);
     }
 

@@ -81,7 +81,8 @@ final class ShareStates implements Subject {
                                 .toList(),
                         List.of(1L),
                         List.of(0L)),
-                Probe.ofErrors(() -> new ReadShareStateRequest(GROUP, secondId, 0, 1, false), GROUP_ID_NOT_FOUND, NONE),
+                Probe.ofErrors(
+                        () -> new ReadShareStateRequest(GROUP, secondId, 0, 1, false, -1), GROUP_ID_NOT_FOUND, NONE),
                 Probe.ofErrors(
                         () -> new DeleteShareGroupOffsetsRequest(GROUP, List.of(second)),
                         UNKNOWN_TOPIC_OR_PARTITION,

@@ -166,7 +166,7 @@ class ShareGroupMembershipTest {
         assertThat(deleteGroup()).containsExactly(ErrorCode.NON_EMPTY_GROUP);
         assertThat(offsets())
                 .extracting(DescribeShareGroupOffsetsResponse.Partition::startOffset)
-                .containsExactly(0L);
+                .containsExactly(0L, 0L);
     }
 
     @Test
@@ -199,13 +199,14 @@ class ShareGroupMembershipTest {
         join("a");
         heartbeat("a", -1, null);
         ask(fetch, ShareFetchResponse.class);
-        assertThat(offsets()).isEmpty();
+        assertThat(offsets()).as("only starts, which no leader has read").noneMatch(each -> each.leaderEpoch() > 0);
 
         join("a");
         ask(fetch, ShareFetchResponse.class);
         assertThat(offsets())
-                .extracting(DescribeShareGroupOffsetsResponse.Partition::startOffset)
-                .containsExactly(0L);
+                .filteredOn(each -> each.leaderEpoch() > 0)
+                .extracting(DescribeShareGroupOffsetsResponse.Partition::partitionIndex)
+                .containsExactly(0);
     }
 
     @Test

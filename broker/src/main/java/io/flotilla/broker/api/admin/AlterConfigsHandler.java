@@ -18,11 +18,13 @@ public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, A
     private final MetadataLeader leader;
     private final SourceTopics sources;
     private final CordonTargets cordons;
+    private final PauseGuard pauses;
 
-    public AlterConfigsHandler(MetadataLeader leader, SourceTopics sources, CordonTargets cordons) {
+    public AlterConfigsHandler(MetadataLeader leader, SourceTopics sources, CordonTargets cordons, PauseGuard pauses) {
         this.leader = leader;
         this.sources = sources;
         this.cordons = cordons;
+        this.pauses = pauses;
     }
 
     @Override
@@ -34,7 +36,12 @@ public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, A
         Stream<String> settings = request.resources().stream()
                 .flatMap(resource -> resource.configs().stream())
                 .map(AlterConfigsRequest.Config::name);
-        return sources.of(context, groups)
+        Stream<PauseGuard.Setting> values = request.resources().stream()
+                .flatMap(resource -> resource.configs().stream()
+                        .map(config -> new PauseGuard.Setting(
+                                resource.resourceType(), resource.resourceName(), config.name(), config.value())));
+        return pauses.check(context, values)
+                .thenCompose(harmless -> sources.of(context, groups))
                 .thenCompose(read -> cordons.rulesFor(settings)
                         .thenCompose(rules -> leader.run(
                                 controller -> controller.alterConfigs(request, context.permissions(), read, rules))));

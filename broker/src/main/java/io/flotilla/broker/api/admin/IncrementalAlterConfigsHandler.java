@@ -18,16 +18,24 @@ import java.util.stream.Stream;
 /** IncrementalAlterConfigs (KIP-339): sets and takes back single values. Each broker changes its own loggers. */
 public final class IncrementalAlterConfigsHandler
         implements Handler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
+    private static final byte SET = 0;
+
     private final MetadataLeader leader;
     private final SourceTopics sources;
     private final CordonTargets cordons;
+    private final PauseGuard pauses;
     private final BrokerLoggers loggers;
 
     public IncrementalAlterConfigsHandler(
-            MetadataLeader leader, SourceTopics sources, CordonTargets cordons, BrokerLoggers loggers) {
+            MetadataLeader leader,
+            SourceTopics sources,
+            CordonTargets cordons,
+            PauseGuard pauses,
+            BrokerLoggers loggers) {
         this.leader = leader;
         this.sources = sources;
         this.cordons = cordons;
+        this.pauses = pauses;
         this.loggers = loggers;
     }
 
@@ -49,7 +57,13 @@ public final class IncrementalAlterConfigsHandler
             Stream<String> settings = request.resources().stream()
                     .flatMap(resource -> resource.configs().stream())
                     .map(IncrementalAlterConfigsRequest.Config::name);
-            return sources.of(context, groups)
+            Stream<PauseGuard.Setting> values = request.resources().stream()
+                    .flatMap(resource -> resource.configs().stream()
+                            .filter(config -> config.configOperation() == SET)
+                            .map(config -> new PauseGuard.Setting(
+                                    resource.resourceType(), resource.resourceName(), config.name(), config.value())));
+            return pauses.check(context, values)
+                    .thenCompose(harmless -> sources.of(context, groups))
                     .thenCompose(read -> cordons.rulesFor(settings)
                             .thenCompose(rules -> leader.run(controller ->
                                     controller.alterConfigs(request, context.permissions(), read, rules))));
@@ -100,7 +114,7 @@ public final class IncrementalAlterConfigsHandler
 
     private static String verb(byte operation) {
         return switch (operation) {
-            case 0 -> "set ";
+            case SET -> "set ";
             case 1 -> "delete ";
             case 2 -> "append ";
             case 3 -> "subtract ";

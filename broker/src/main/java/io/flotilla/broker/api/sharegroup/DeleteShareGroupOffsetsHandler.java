@@ -61,7 +61,8 @@ public final class DeleteShareGroupOffsetsHandler
                         context.principal(),
                         request.groupId(),
                         false,
-                        () -> offsets.deleteTopics(request.groupId(), deleted))
+                        () -> groups.forgetStarts(request.groupId(), deleted)
+                                .thenCompose(done -> offsets.deleteTopics(request.groupId(), deleted)))
                 .thenApply(done -> DeleteShareGroupOffsetsResponse.builder()
                         .responses(results)
                         .build());

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.sharegroup;
 
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -32,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * DescribeShareGroupOffsets: start offsets and, from v1, lag (KIP-1226). A partition without state has start offset -1. The lag is -1
+ * DescribeShareGroupOffsets: start offsets and, from v1, lag (KIP-1226). A partition without state or a known start has start offset -1. The lag is -1
  * then, and while the partition has no leader to tell its end.
  */
 public final class DescribeShareGroupOffsetsHandler
@@ -46,14 +47,14 @@ public final class DescribeShareGroupOffsetsHandler
 
     private final ShareGroupCalls groups;
     private final ShareOffsets offsets;
-    private final EndOffsets endOffsets;
+    private final LogBounds logs;
     private final MetadataCache metadata;
 
     public DescribeShareGroupOffsetsHandler(
-            ShareGroupCalls groups, ShareOffsets offsets, EndOffsets endOffsets, MetadataCache metadata) {
+            ShareGroupCalls groups, ShareOffsets offsets, LogBounds logs, MetadataCache metadata) {
         this.groups = groups;
         this.offsets = offsets;
-        this.endOffsets = endOffsets;
+        this.logs = logs;
         this.metadata = metadata;
     }
 
@@ -106,8 +107,7 @@ public final class DescribeShareGroupOffsetsHandler
         List<DescribeShareGroupOffsetsRequest.Topic> topics = group.topics() == null
                 ? visibleTopics(positions.keySet(), image, context.permissions())
                 : group.topics();
-        return endOffsets
-                .of(context.apiVersion() >= LAG_SINCE ? positions.keySet() : List.of(), image)
+        return logs.ends(context.apiVersion() >= LAG_SINCE ? positions.keySet() : List.of())
                 .thenApply(ends -> topics.stream()
                         .map(topic ->
                                 context.permissions().check(Operation.DESCRIBE, ResourceType.TOPIC, topic.topicName())

@@ -10,6 +10,7 @@ import io.flotilla.broker.request.AnswerLimit;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -48,6 +49,11 @@ public final class ShareGroupCalls {
                         throw new CoordinatorException(error, error.message());
                     }
                 });
+    }
+
+    /** Lets a group begin again in these topics. */
+    CompletableFuture<?> forgetStarts(String groupId, List<UUID> topicIds) {
+        return coordinators.submit(groupId, machine -> machine.starts().forgetTopics(groupId, topicIds));
     }
 
     static CoordinatorException emptyGroupId() {

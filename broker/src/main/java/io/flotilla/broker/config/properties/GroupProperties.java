@@ -33,7 +33,8 @@ public final class GroupProperties {
             .range(1, INT_MAX)
             .byDefault("10080")
             .changeable()
-            .doc("Offsets of a group without members are forgotten after this, in minutes.");
+            .doc(
+                    "Offsets of a group without members expire after this, in minutes. Unless you set it, they also stay while their topic keeps the group's next record.");
 
     public static final Property<Long> OFFSETS_RETENTION_CHECK_MS = SECTION.longInteger(
                     "offsets.retention.check.interval.ms")

@@ -29,6 +29,7 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.internaltopic.ExpiryTime;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.InternalTopic;
@@ -60,8 +61,10 @@ public final class GroupComponent implements Component {
     private final List<Function<GroupContext, GroupType>> types;
     private final StateMemory heap;
     private final Recoveries recoveries;
+    private final LogBounds logs;
     private final GroupCoordinators groups;
     private final ExpiryTime retention = new ExpiryTime();
+    private volatile boolean keepsUnread = true;
 
     public GroupComponent(BrokerParts parts) {
         this.parts = parts;
@@ -84,14 +87,17 @@ public final class GroupComponent implements Component {
                 parts.fitness()::isAlive,
                 parts.controller()::askBroker,
                 Recoveries.precedesNow(parts.environment().clock()));
+        this.logs = new LogBounds(
+                parts.metadata()::image, parts.leaders(), parts.fitness()::isAlive, parts.controller()::askBroker);
         this.groups = new GroupCoordinators(
-                GroupSettings.of(parts.config(), retention),
+                GroupSettings.of(parts.config(), retention, () -> keepsUnread),
                 heap,
                 new GroupPlugins(
                         parts.metadata()::image,
                         () -> parts.assignments().refreshed(),
                         parts.environment().scheduler().blocking(),
                         recoveries,
+                        logs,
                         types),
                 parts.environment().clock(),
                 parts.environment().random(),
@@ -125,6 +131,10 @@ public final class GroupComponent implements Component {
 
     Recoveries recoveries() {
         return recoveries;
+    }
+
+    LogBounds logs() {
+        return logs;
     }
 
     public GroupCoordinators coordinators() {
@@ -208,6 +218,9 @@ public final class GroupComponent implements Component {
 
     @Override
     public void metadataChanged(MetadataImage image) {
+        keepsUnread = parts.layers(image)
+                .explicitValue(GroupProperties.OFFSETS_RETENTION_MINUTES)
+                .isEmpty();
         int minutes = parts.layers(image).value(GroupProperties.OFFSETS_RETENTION_MINUTES);
         retention.update(TimeUnit.MINUTES.toMillis(minutes), groups);
     }

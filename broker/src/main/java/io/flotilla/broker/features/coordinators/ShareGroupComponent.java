@@ -3,7 +3,6 @@ package io.flotilla.broker.features.coordinators;
 import io.flotilla.broker.api.sharegroup.AlterShareGroupOffsetsHandler;
 import io.flotilla.broker.api.sharegroup.DeleteShareGroupOffsetsHandler;
 import io.flotilla.broker.api.sharegroup.DescribeShareGroupOffsetsHandler;
-import io.flotilla.broker.api.sharegroup.EndOffsets;
 import io.flotilla.broker.api.sharegroup.ShareGroupCalls;
 import io.flotilla.broker.api.sharegroup.ShareGroupDescribeHandler;
 import io.flotilla.broker.api.sharegroup.ShareGroupHeartbeatHandler;
@@ -13,6 +12,7 @@ import io.flotilla.broker.config.properties.ShareCoordinatorProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.group.share.ShareRules;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -26,12 +26,14 @@ import org.jspecify.annotations.NullMarked;
 public final class ShareGroupComponent implements Component {
     private final BrokerParts parts;
     private final ShareOffsets offsets;
+    private final LogBounds logs;
     private final ShareGroupCalls calls;
 
     public ShareGroupComponent(BrokerParts parts, GroupComponent groups, ShareOffsets offsets) {
         BrokerConfig config = parts.config();
         this.parts = parts;
         this.offsets = offsets;
+        this.logs = groups.logs();
         this.calls = new ShareGroupCalls(groups.coordinators(), parts.gate(Feature.SHARE_GROUPS, 1));
         ShareRules rules = new ShareRules(
                 new GroupConfigs(config),
@@ -46,11 +48,10 @@ public final class ShareGroupComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         MetadataCache metadata = parts.metadata();
-        EndOffsets endOffsets = new EndOffsets(parts.leaders(), parts.controller()::askBroker);
         return List.of(
                 new ShareGroupHeartbeatHandler(calls),
                 new ShareGroupDescribeHandler(calls),
-                parts.upToDate(new DescribeShareGroupOffsetsHandler(calls, offsets, endOffsets, metadata)),
+                parts.upToDate(new DescribeShareGroupOffsetsHandler(calls, offsets, logs, metadata)),
                 parts.upToDate(new AlterShareGroupOffsetsHandler(calls, offsets, metadata)),
                 parts.upToDate(new DeleteShareGroupOffsetsHandler(calls, offsets, metadata)));
     }

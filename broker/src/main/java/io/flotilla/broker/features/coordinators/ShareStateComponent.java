@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.internaltopic.CoordinatorClient;
 import io.flotilla.broker.internaltopic.Coordinators;
 import io.flotilla.broker.metadata.InternalTopic;
@@ -16,12 +17,14 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.CoordinatedStateStore;
+import io.flotilla.broker.sharestate.QueueStarts;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareOffsets;
 import io.flotilla.broker.sharestate.ShareStateStore;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiRequest;
+import io.flotilla.wire.message.DescribeQueueStartsRequest;
 import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.ShareOffsetsRequest;
 import io.flotilla.wire.message.WriteShareStateRequest;
@@ -36,6 +39,8 @@ public final class ShareStateComponent implements Component {
     private final BrokerParts parts;
     private final InternalTopics internalTopics;
     private final ShareCoordinators coordinators;
+    private final GroupCoordinators groups;
+    private final CoordinatorClient groupCoordinator;
     private final ShareStateStore store;
     private final ShareOffsets offsets;
 
@@ -54,8 +59,11 @@ public final class ShareStateComponent implements Component {
         CoordinatorClient client = clientOf(coordinators, parts);
         Counter writes = parts.metrics()
                 .counter("flotilla_share_state_writes", "Committed writes of the state of share partitions led here");
-        this.store = new CoordinatedStateStore(client, clientOf(groups.coordinators(), parts), clock, writes);
-        this.offsets = new ShareOffsets(client, parts.metadata(), parts.assignments()::refreshed);
+        this.groups = groups.coordinators();
+        this.groupCoordinator = clientOf(groups.coordinators(), parts);
+        QueueStarts starts = new QueueStarts(groupCoordinator, parts.metadata());
+        this.store = new CoordinatedStateStore(client, starts, clock, writes);
+        this.offsets = new ShareOffsets(client, starts, parts.assignments()::refreshed);
     }
 
     private static CoordinatorClient clientOf(Coordinators<?> coordinators, BrokerParts parts) {
@@ -80,6 +88,11 @@ public final class ShareStateComponent implements Component {
         return coordinators;
     }
 
+    /** Returns this broker's client of the group coordinators. */
+    public CoordinatorClient groupCoordinator() {
+        return groupCoordinator;
+    }
+
     public ShareOffsets offsets() {
         return offsets;
     }
@@ -101,7 +114,10 @@ public final class ShareStateComponent implements Component {
         return List.of(
                 betweenBrokers(ReadShareStateRequest.class, coordinators::read),
                 betweenBrokers(WriteShareStateRequest.class, coordinators::write),
-                betweenBrokers(ShareOffsetsRequest.class, coordinators::offsets));
+                betweenBrokers(ShareOffsetsRequest.class, coordinators::offsets),
+                betweenBrokers(
+                        DescribeQueueStartsRequest.class,
+                        request -> groups.read(request.groupId(), machine -> machine.describeQueueStarts(request))));
     }
 
     private static <Q extends ApiRequest<R>, R extends ApiMessage> Handler<Q, R> betweenBrokers(

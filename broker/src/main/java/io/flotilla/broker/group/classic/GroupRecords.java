@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
+import io.flotilla.broker.group.offsets.Origin;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.wire.message.GroupMetadataKey;
 import io.flotilla.wire.message.GroupMetadataValue;
@@ -107,9 +108,9 @@ public final class GroupRecords {
                 .commitTimestamp(offset.commitTimestamp())
                 .expireTimestamp(offset.expireTimestamp())
                 .topicId(offset.topicId())
-                .copyRound(offset.copyRound())
-                .handover(offset.handover())
-                .partitionTerm(offset.term())
+                .copyRound(offset.origin().copyRoundField())
+                .handover(offset.origin().handoverField())
+                .partitionTerm(offset.packedTerm())
                 .topicPartitions(offset.topicPartitions())
                 .build();
         return new MachineRecord(offsetKey(groupId, topic, partition), encode(version, value, version));
@@ -136,7 +137,7 @@ public final class GroupRecords {
                 value.commitTimestamp(),
                 value.expireTimestamp(),
                 value.topicId(),
-                CommittedOffset.origin(value.copyRound(), value.handover()),
+                Origin.of(value.copyRound(), value.handover()).packed(),
                 value.partitionTerm(),
                 value.topicPartitions(),
                 0,

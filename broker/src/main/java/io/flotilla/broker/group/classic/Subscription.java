@@ -39,22 +39,31 @@ public final class Subscription {
         return all;
     }
 
-    /** Returns, by topic, one more than the highest partition that a member is assigned. */
-    public static Map<String, Integer> assignedPartitions(Group group) {
-        Map<String, Integer> counts = new HashMap<>();
-        if (PROTOCOL_TYPE.equals(group.protocolType)) {
-            group.members().forEach(member -> addAssigned(member.assignment, counts));
+    /** Like {@link #topics}, but empty while a rebalance hides them. A sole member's show as soon as it joins. */
+    public static Set<String> knownTopics(Group group) {
+        Set<String> topics = group.state() == GroupState.STABLE ? topics(group) : null;
+        if (topics == null && group.members().size() == 1 && PROTOCOL_TYPE.equals(group.protocolType)) {
+            Set<String> first = new LinkedHashSet<>();
+            return addTopics(group.members().iterator().next().protocols.get(0).metadata(), first) ? first : Set.of();
         }
-        return counts;
+        return topics == null ? Set.of() : topics;
+    }
+
+    /** Returns the partitions that members are assigned, by topic. */
+    public static Map<String, Set<Integer>> assignedPartitions(Group group) {
+        Map<String, Set<Integer>> assigned = new HashMap<>();
+        if (PROTOCOL_TYPE.equals(group.protocolType)) {
+            group.members().forEach(member -> addAssigned(member.assignment, assigned));
+        }
+        return assigned;
     }
 
     /** All versions begin like version 0. */
-    private static void addAssigned(byte[] assignment, Map<String, Integer> counts) {
+    private static void addAssigned(byte[] assignment, Map<String, Set<Integer>> assigned) {
         try {
             ByteBuf in = Unpooled.wrappedBuffer(assignment).skipBytes(Short.BYTES);
             for (var topic : ConsumerProtocolAssignment.read(in, (short) 0).assignedPartitions()) {
-                topic.partitions()
-                        .forEach(partition -> counts.merge(topic.topic(), Math.max(0, partition + 1), Math::max));
+                assigned.computeIfAbsent(topic.topic(), name -> new HashSet<>()).addAll(topic.partitions());
             }
         } catch (MalformedMessageException | IndexOutOfBoundsException e) {
             // The member has no assignment, or one in a format of its own.

@@ -13,8 +13,6 @@ import io.flotilla.broker.group.membership.Roster;
 import io.flotilla.broker.group.membership.Standing;
 import io.flotilla.broker.group.membership.StaticMembers;
 import io.flotilla.broker.group.membership.TopicPartitions;
-import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupDescribeResponse;
@@ -23,9 +21,7 @@ import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest.OwnedTopic;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse.AssignedTopic;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** The consumer groups of one partition of {@code __consumer_offsets}. Refusals are {@link CoordinatorException}s. */
@@ -247,18 +243,7 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
     }
 
     @Override
-    public Map<String, Integer> assignedPartitions(String groupId) {
-        var group = group(groupId);
-        MetadataImage image = context.metadata().get();
-        Map<String, Integer> counts = new HashMap<>();
-        for (String member : group.members().keySet()) {
-            for (PartitionId partition : group.target(member)) {
-                TopicInfo topic = image.topic(partition.topicId());
-                if (topic != null) {
-                    counts.merge(topic.name(), partition.partition() + 1, Math::max);
-                }
-            }
-        }
-        return counts;
+    public boolean isAssigned(String groupId, PartitionId partition) {
+        return group(groupId).isHeld(partition);
     }
 }

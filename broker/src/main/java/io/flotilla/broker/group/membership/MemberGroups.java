@@ -115,6 +115,9 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         GroupLimits limits = rules.limits(before.id(), image);
         admit(before, heartbeat, image);
         M known = before.members().get(memberId);
+        if (heartbeat.joins()) {
+            change.onFinish(() -> context.members().get().memberJoined(before.id()));
+        }
         if (!member.equals(known)) {
             change.putMember(memberId, member);
             if (known == null || rules.affectsAssignment(known, member)) {
@@ -278,6 +281,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         Roster<G, M, T> known = groups.get(key.groupId());
         Roster<G, M, T> group = (known == null ? new Roster<>(format, key.groupId()) : known).replay(key, value);
         context.heap().add(group.id(), group.heapBytes() - (known == null ? 0 : known.heapBytes()));
+        context.members().get().membersChanged(key.groupId());
         if (group.hasRecords()) {
             groups.put(key.groupId(), group);
         } else {

@@ -156,6 +156,11 @@ public final class Roster<G, M, T extends Comparable<T>> {
         return known == null ? Progress.joining() : known;
     }
 
+    /** Returns whether a member is assigned the thing or still revoking it. */
+    public boolean isHeld(T thing) {
+        return holders.getOrDefault(thing, TreePSet.empty()).stream().anyMatch(members::containsKey);
+    }
+
     /** Returns the members, apart from this one, that are assigned the thing or still revoking it. */
     public List<String> otherHolders(String memberId, T thing) {
         return holders.getOrDefault(thing, TreePSet.empty()).stream()

@@ -1,6 +1,8 @@
 package io.flotilla.broker.group.offsets;
 
+import io.flotilla.broker.internaltopic.PositionTerm;
 import io.flotilla.broker.memory.HeapSize;
+import java.util.OptionalInt;
 import java.util.UUID;
 
 /**
@@ -11,10 +13,9 @@ import java.util.UUID;
  * @param commitTimestamp milliseconds since the epoch
  * @param expireTimestamp when the client wants it forgotten, -1 for the broker's retention
  * @param topicId {@link TopicPartition#NO_TOPIC_ID} when it was written without one
- * @param origin if positive, the {@link #copyRound}; otherwise the complement of the {@link #handover}. No offset has both, and one field
- *     for the two saves heap in each of millions of offsets.
- * @param term the partition's term when the offset was stored, by which a coordinator notices a later recovery; see {@code Recoveries}
- * @param topicPartitions partitions from this number on were added while the group read the topic; 0 if unknown
+ * @param packedOrigin see {@link #origin}
+ * @param packedTerm see {@link #term}
+ * @param topicPartitions see {@link #knownPartitions}
  * @param advance how far it lies beyond the partition's previous commit; only in memory
  * @param intervalMs since that commit; 0 if unknown; only in memory
  */
@@ -25,8 +26,8 @@ public record CommittedOffset(
         long commitTimestamp,
         long expireTimestamp,
         UUID topicId,
-        long origin,
-        int term,
+        long packedOrigin,
+        int packedTerm,
         int topicPartitions,
         int advance,
         int intervalMs) {
@@ -44,8 +45,6 @@ public record CommittedOffset(
 
     /** Stands for "no time of its own". */
     public static final long NO_EXPIRY = -1;
-
-    public static final long NO_HANDOVER = -1;
 
     /** Replaces an offset that a transaction may still change, for a reader that requires stable offsets. */
     public static final CommittedOffset UNSTABLE =
@@ -68,25 +67,47 @@ public record CommittedOffset(
                 commitTimestamp,
                 expireTimestamp,
                 topicId.equals(sibling.topicId) ? sibling.topicId : topicId,
-                origin,
-                term,
+                packedOrigin,
+                packedTerm,
                 topicPartitions,
                 duplicate ? previous.advance : moved,
                 duplicate ? previous.intervalMs : elapsedMs);
     }
 
-    /** Returns this offset for a log whose records changed from {@code endOffset} on. An offset that moves loses its epoch and metadata. */
-    public CommittedOffset limitedTo(long endOffset, int newTerm) {
-        boolean moves = offset > endOffset;
+    /** Returns a position that is only an offset, such as a group's start. */
+    public static CommittedOffset at(long offset, UUID topicId) {
+        return new CommittedOffset(offset, -1, "", 0, NO_EXPIRY, topicId);
+    }
+
+    /** Returns this at another offset, which has no leader epoch. */
+    CommittedOffset movedTo(long newOffset, String newMetadata) {
+        return with(newOffset, -1, newMetadata, commitTimestamp, packedOrigin, packedTerm);
+    }
+
+    CommittedOffset from(Origin origin) {
+        return origin.packed() == packedOrigin
+                ? this
+                : with(offset, leaderEpoch, metadata, commitTimestamp, origin.packed(), packedTerm);
+    }
+
+    CommittedOffset inTerm(PositionTerm term) {
+        return with(offset, leaderEpoch, metadata, commitTimestamp, packedOrigin, term.packed());
+    }
+
+    CommittedOffset storedAt(long nowMs) {
+        return with(offset, leaderEpoch, metadata, nowMs, packedOrigin, packedTerm);
+    }
+
+    private CommittedOffset with(long at, int epoch, String text, long storedMs, long origin, int term) {
         return new CommittedOffset(
-                moves ? endOffset : offset,
-                moves ? -1 : leaderEpoch,
-                moves ? "" : metadata,
-                commitTimestamp,
+                at,
+                epoch,
+                text,
+                storedMs,
                 expireTimestamp,
                 topicId,
                 origin,
-                newTerm,
+                term,
                 topicPartitions,
                 advance,
                 intervalMs);
@@ -96,24 +117,28 @@ public record CommittedOffset(
         return (int) Math.max(0, Math.min(Integer.MAX_VALUE, to - from));
     }
 
+    public Origin origin() {
+        return Origin.unpack(packedOrigin);
+    }
+
     /** Whether a mirror link wrote it. */
     public boolean copied() {
-        return origin > 0;
+        return origin() instanceof Origin.Copied;
     }
 
-    /** Returns the round in which a mirror link wrote it; 0 if a client of this cluster did. */
-    public long copyRound() {
-        return Math.max(0, origin);
+    /** Returns the partition's term when the offset was stored, by which a coordinator notices a later recovery. */
+    public PositionTerm term() {
+        return PositionTerm.unpack(packedTerm);
     }
 
-    /** Returns the last offset that a mirror link copied before a client committed here, or {@link #NO_HANDOVER}. */
-    public long handover() {
-        return copied() ? NO_HANDOVER : ~origin;
+    /** Returns how many partitions the topic had at the group's first offset there. Releases before 0.9.0 did not store it. */
+    public OptionalInt knownPartitions() {
+        return topicPartitions > 0 ? OptionalInt.of(topicPartitions) : OptionalInt.empty();
     }
 
-    /** Returns the {@link #origin} for a {@link #copyRound} and a {@link #handover}. */
-    public static long origin(long copyRound, long handover) {
-        return copyRound > 0 ? copyRound : ~handover;
+    /** Whether it has the form in which release 0.9.0 stored the start of this partition, which was added later. */
+    public boolean isStoredStart(int partition) {
+        return offset == 0 && leaderEpoch < 0 && !copied() && knownPartitions().orElse(Integer.MAX_VALUE) <= partition;
     }
 
     /** Whether this belongs to the topic with that id, as far as both are known. */

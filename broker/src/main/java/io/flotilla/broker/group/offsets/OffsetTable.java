@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -74,6 +75,12 @@ public final class OffsetTable {
         return partitions(topic).get(partition);
     }
 
+    /** The offset, or null, also if it belongs to an earlier topic of that name. */
+    public CommittedOffset get(TopicPartition partition) {
+        CommittedOffset offset = get(partition.topic(), partition.partition());
+        return offset != null && offset.isFor(partition.topicId()) ? offset : null;
+    }
+
     /** Returns the heap that it added, in bytes. */
     public long put(String topic, int partition, CommittedOffset offset) {
         lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
@@ -100,10 +107,10 @@ public final class OffsetTable {
         topics.get(topic).replace(partition, offset);
     }
 
-    /** Returns the highest {@link CommittedOffset#topicPartitions} that the group has stored in a topic; 0 if there is none. */
-    public int topicPartitions(String topic, UUID topicId) {
+    /** Returns the highest {@link CommittedOffset#knownPartitions} that the group has stored in a topic. */
+    public OptionalInt knownPartitions(String topic, UUID topicId) {
         Topic known = topics.get(topic);
-        return known == null || !known.widest.isFor(topicId) ? 0 : known.widest.topicPartitions();
+        return known == null || !known.widest.isFor(topicId) ? OptionalInt.empty() : known.widest.knownPartitions();
     }
 
     /** Notes a time at which the group read a topic, and returns the earliest such time. Only a topic with offsets remembers it. */

@@ -40,6 +40,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
     private static final int MAX_MEMBER_ID_LENGTH = 36;
 
     private final GroupContext context;
+    private final ShareRules rules;
     private final Function<String, CompletableFuture<?>> deleteState;
     /** Groups whose state an administrator is changing. They refuse heartbeats meanwhile. */
     private final Set<String> locked = new HashSet<>();
@@ -48,6 +49,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
     public ShareGroups(GroupContext context, ShareRules rules, Function<String, CompletableFuture<?>> deleteState) {
         super(context, new ShareFormat(), rules);
         this.context = context;
+        this.rules = rules;
         this.deleteState = deleteState;
     }
 
@@ -249,6 +251,11 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
     @Override
     public boolean canPause() {
         return true;
+    }
+
+    @Override
+    public boolean resetsToEnd(String groupId) {
+        return rules.resetsToEnd(groupId, context.metadata().get());
     }
 
     @Override

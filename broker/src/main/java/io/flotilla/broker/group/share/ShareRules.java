@@ -1,6 +1,7 @@
 package io.flotilla.broker.group.share;
 
 import io.flotilla.broker.config.GroupConfig;
+import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.group.membership.GroupLimits;
 import io.flotilla.broker.group.membership.GroupRules;
@@ -91,6 +92,10 @@ public final class ShareRules implements GroupRules<Long, ShareMember, Partition
     @Override
     public boolean confirmsRevocation() {
         return false;
+    }
+
+    boolean resetsToEnd(String groupId, MetadataImage image) {
+        return configs.of(image, groupId).delivery().start() instanceof ShareStart.Latest;
     }
 
     static Set<String> topics(Roster<Long, ShareMember, PartitionId> group) {

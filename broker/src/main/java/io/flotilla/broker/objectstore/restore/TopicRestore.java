@@ -5,6 +5,10 @@ import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.PositionEvent;
+import io.flotilla.broker.group.offsets.Positions;
+import io.flotilla.broker.internaltopic.LogBounds.Bounds;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
@@ -273,25 +277,22 @@ public final class TopicRestore {
                 abortsPassedOutput);
     }
 
-    /** A group may have read records that were never uploaded. New records reuse their offsets, and it must not skip those. */
     private Offset resume(SavedOffsets.Offset saved, Partition partition, boolean shared) {
-        long newest = Math.min(saved.offset(), partition.endOffset());
-        if (saved.rewind() == 0 || request.newestOffsets()) {
-            SafeOffset resumed = new SafeOffset(saved.offset(), saved.metadata()).movedTo(newest);
-            return new Offset(saved.group(), saved.partition(), newest, resumed.metadata(), shared, 0, 0);
-        }
-        SafeOffset rewound = new SafeOffset(saved.offset() - saved.rewind(), saved.rewoundMetadata());
-        long safe = Math.min(rewound.offset(), newest);
-        // Below the start, a consumer could reset to the end.
-        long offset = Math.max(safe, partition.startOffset());
+        SafeOffset safe = saved.rewind() == 0 || request.newestOffsets()
+                ? new SafeOffset(saved.offset(), saved.metadata())
+                : new SafeOffset(saved.offset() - saved.rewind(), saved.rewoundMetadata());
+        long end = partition.endOffset();
+        CommittedOffset resumed = Objects.requireNonNull(Positions.after(
+                CommittedOffset.at(saved.offset(), saved.topicId()),
+                new PositionEvent.Restore(safe, new Bounds(partition.startOffset(), end))));
         return new Offset(
                 saved.group(),
                 saved.partition(),
-                offset,
-                rewound.movedTo(offset).metadata(),
+                resumed.offset(),
+                resumed.metadata(),
                 shared,
-                Math.max(0, newest - offset),
-                offset - safe);
+                Math.max(0, Math.min(saved.offset(), end) - resumed.offset()),
+                resumed.offset() - Math.min(safe.offset(), end));
     }
 
     private RestoreTopicResponse respond(

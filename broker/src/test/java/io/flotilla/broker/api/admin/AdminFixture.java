@@ -21,6 +21,7 @@ import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TestLiveness;
+import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.Leaders;
@@ -34,6 +35,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.RegisterBrokerResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -61,6 +63,11 @@ public final class AdminFixture {
     public final TestPartition log;
     final SourceTopics sources = new SourceTopics(group -> CompletableFuture.completedFuture(List.of()));
     final CordonTargets cordons = new CordonTargets(() -> CompletableFuture.completedFuture(new TreeMap<>()));
+    final PauseGuard pauses = new PauseGuard(
+            group -> CompletableFuture.completedFuture(
+                    DescribeGroupPauseResponse.builder().build()),
+            new TestMetadata(),
+            new TestLoop());
     final BrokerLoggers loggers = new BrokerLoggers(0, Optional.empty());
     final MetadataLeader leader;
     final ClusterView view;

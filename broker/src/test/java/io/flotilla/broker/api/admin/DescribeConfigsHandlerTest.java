@@ -68,7 +68,7 @@ class DescribeConfigsHandlerTest {
                 "super.users",
                 "User:" + reference));
         var alter = new IncrementalAlterConfigsHandler(
-                resolving.leader, resolving.sources, resolving.cordons, resolving.loggers);
+                resolving.leader, resolving.sources, resolving.cordons, resolving.pauses, resolving.loggers);
         for (String key : List.of("config.providers", "config.providers.dir.class", "log.cleanup.policy")) {
             var change = new IncrementalAlterConfigsRequest.Resource(
                     BROKER, "0", List.of(new IncrementalAlterConfigsRequest.Config(key, (byte) 0, reference)));
@@ -154,7 +154,7 @@ class DescribeConfigsHandlerTest {
                     BROKER, "0", List.of(new IncrementalAlterConfigsRequest.Config(rate, (byte) 1, null)));
             cluster.ask(
                     new IncrementalAlterConfigsHandler(
-                            cluster.leader, cluster.sources, cluster.cordons, cluster.loggers),
+                            cluster.leader, cluster.sources, cluster.cordons, cluster.pauses, cluster.loggers),
                     1,
                     new IncrementalAlterConfigsRequest(List.of(deletion), false));
 
@@ -308,7 +308,8 @@ class DescribeConfigsHandlerTest {
 
     private void set(byte type, String name, String key, String value) {
         cluster.ask(
-                new IncrementalAlterConfigsHandler(cluster.leader, cluster.sources, cluster.cordons, cluster.loggers),
+                new IncrementalAlterConfigsHandler(
+                        cluster.leader, cluster.sources, cluster.cordons, cluster.pauses, cluster.loggers),
                 1,
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource(

@@ -195,12 +195,13 @@ class MetadataLeaderHandlersTest {
                         .topics(List.of(new CreatePartitionsRequest.Topic("t", 2, null)))
                         .build());
         check(
-                new AlterConfigsHandler(cluster.leader, cluster.sources, cluster.cordons),
+                new AlterConfigsHandler(cluster.leader, cluster.sources, cluster.cordons, cluster.pauses),
                 AlterConfigsRequest.builder()
                         .resources(List.of(new AlterConfigsRequest.Resource((byte) 2, "t", List.of())))
                         .build());
         check(
-                new IncrementalAlterConfigsHandler(cluster.leader, cluster.sources, cluster.cordons, cluster.loggers),
+                new IncrementalAlterConfigsHandler(
+                        cluster.leader, cluster.sources, cluster.cordons, cluster.pauses, cluster.loggers),
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource((byte) 2, "t", List.of())))
                         .build());

@@ -24,6 +24,7 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.membership.TopicPartitions;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -105,9 +106,11 @@ final class ConsumerBed {
                 () -> metadataRefresh,
                 background::add,
                 Recoveries.NONE,
+                LogBounds.NONE,
                 List.of(context -> new ConsumerGroups(context, ConsumerSettings.of(config))));
         return new GroupMachine(
-                GroupSettings.of(config, () -> 60_000L * config.get(GroupProperties.OFFSETS_RETENTION_MINUTES)),
+                GroupSettings.of(
+                        config, () -> 60_000L * config.get(GroupProperties.OFFSETS_RETENTION_MINUTES), () -> false),
                 loop,
                 random,
                 timers,

@@ -14,6 +14,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupPlugins;
 import io.flotilla.broker.group.classic.GroupSettings;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
@@ -154,9 +155,10 @@ class ShareGroupReplayTest {
                 Futures::done,
                 Runnable::run,
                 Recoveries.NONE,
+                LogBounds.NONE,
                 List.of(context -> new ShareGroups(context, RULES, id -> CompletableFuture.completedFuture(null))));
         return new GroupMachine(
-                new GroupSettings(6_000, 300_000, 10, 0, () -> 60_000, 60_000, 100),
+                new GroupSettings(6_000, 300_000, 10, 0, () -> 60_000, () -> false, 60_000, 100),
                 loop,
                 null,
                 timers,

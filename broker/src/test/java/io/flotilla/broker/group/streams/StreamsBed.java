@@ -20,6 +20,7 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.group.streams.topology.Status;
 import io.flotilla.broker.group.streams.topology.Topologies;
+import io.flotilla.broker.internaltopic.LogBounds;
 import io.flotilla.broker.internaltopic.Recoveries;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.GroupConfigs;
@@ -165,8 +166,9 @@ final class StreamsBed {
 
     /** Returns the committed offset in a partition of {@code in}, or -1. */
     long committed(int partitionIndex) {
-        CommittedOffset offset = ask(machine -> machine.fetch(GROUP, List.of(input(partitionIndex)), false))
-                .get(0);
+        CommittedOffset offset = ask(machine -> machine.fetchAll(GROUP, false))
+                .getOrDefault("in", Collections.emptySortedMap())
+                .get(partitionIndex);
         return offset == null ? -1 : offset.offset();
     }
 
@@ -193,12 +195,13 @@ final class StreamsBed {
     }
 
     private MachineHost<GroupMachine> newHost() {
-        GroupSettings settings = new GroupSettings(6_000, 300_000, 10, 0, () -> 3_600_000, 60_000, 100);
+        GroupSettings settings = new GroupSettings(6_000, 300_000, 10, 0, () -> 3_600_000, () -> false, 60_000, 100);
         GroupPlugins plugins = new GroupPlugins(
                 () -> metadata.image(),
                 Futures::done,
                 loop,
                 Recoveries.NONE,
+                LogBounds.NONE,
                 List.of(context -> new StreamsGroups(context, CONFIGS, MAX_SIZE, REBALANCES, this::highWatermarks)));
         RandomSource random = new RandomSource() {
             @Override
