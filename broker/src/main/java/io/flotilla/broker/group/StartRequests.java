@@ -94,7 +94,8 @@ record StartRequests(
         for (TopicInfo topic : starts.areListed(groupId) ? starts.topics(groupId) : List.<TopicInfo>of()) {
             SortedMap<Integer, CommittedOffset> all = starts.offsets(groupId, topic);
             if (!all.isEmpty()) {
-                listing.getOrDefault(topic.name(), Collections.emptySortedMap()).forEach(all::putIfAbsent);
+                listing.getOrDefault(topic.name(), Collections.emptySortedMap())
+                        .forEach((partition, offset) -> all.putIfAbsent(partition, offset));
                 listing.put(topic.name(), all);
             }
         }
