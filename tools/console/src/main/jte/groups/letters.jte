@@ -1,15 +1,16 @@
 @import io.flotilla.console.groups.DeadLettersPage
+@import io.flotilla.console.groups.DiscardForm
 @import io.flotilla.console.web.*
 @param Visit visit
 @param DeadLettersPage.Model model
-@template.groups.frame(visit = visit, group = model.group(), content = @`
+@template.groups.lettersFrame(visit = visit, id = model.id(), group = model.group(), content = @`
   @template.ui.missing(what = "the dead letters", part = model.letters())
   @if(!model.letters().isMissing())
     !{DeadLettersPage.Letters letters = model.letters().get(); Paging<DeadLettersPage.Row> paging = Paging.of(visit, letters.rows());}
     !{boolean none = letters.count() == 0 && letters.complete();}
     @if(!none && !visit.readOnly())
       <form class="toolbar" method="get" action="/group/dead-letters">
-        <input type="hidden" name="id" value="${model.group().id()}">
+        <input type="hidden" name="id" value="${model.id()}">
         <input type="hidden" name="preview" value="1">
         <label>Redrive to <input name="to" value="${visit.text("to")}" placeholder="Each job's own topic" autocomplete="off"></label>
         <button class="${model.preview() == null ? "primary" : null}">Preview</button>
@@ -25,16 +26,16 @@
             <p>This sends ${preview.complete() ? "" : "at least "}${Formats.count(preview.jobs(), "job")} to <code>${Formats.list(preview.targets())}</code>, and any that fail before you confirm.</p>
             @for(String caution : preview.cautions())<p class="notice warn">@template.ui.prose(text = caution)</p>@endfor
             @if(preview.needsConsent())<label class="check"><input type="checkbox" name="duplicates" value="1" required> The other groups may get these jobs again</label>@endif
-            @template.ui.confirm(name = model.group().id())
+            @template.ui.confirm(name = model.id())
           `)
         </section>
       @endif
       <section class="card">
         @if(none)
-          @template.ui.empty(title = "No dead letters", content = @`Jobs appear here when they run out of deliveries. Rejected jobs do too, if the group names a dead-letter topic.`)
+          @template.ui.empty(title = "No dead letters", content = @`Jobs appear here when they run out of deliveries or a worker rejects them.`)
         @else
           <header><h2>${letters.complete() ? "" : "At least "}${Formats.count(letters.count(), "dead letter")}</h2>
-            <span class="muted">@if(letters.count() > paging.total())The first ${Formats.number(paging.total())} in@else In@endif@for(String topic : letters.topics()) <a href="${Links.topic(topic)}/records">${topic}</a>@endfor</span>
+            <span class="muted">@if(letters.count() > paging.total())The first ${Formats.number(paging.total())} in@else In@endif@for(String topic : letters.topics()) <a href="${Links.topic(topic)}/records">${topic}</a>@if(!visit.readOnly()) (<a href="${DiscardForm.link(model.id(), topic)}" aria-label="Discard the letters in ${topic}">discard</a>)@endif@endfor</span>
           </header>
           <div class="table"><table>
             <thead><tr><th>Failed at</th><th>Original</th><th>Cause</th><th class="num wide-only">Deliveries</th><th class="wide-only">Value</th></tr></thead>

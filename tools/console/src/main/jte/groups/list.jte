@@ -13,6 +13,8 @@
   </form>
   <div class="stack" id="groups" data-live="3000">
     @template.ui.partial(what = "groups", partial = model.all())
+    @template.groups.lettersNotice(queues = model.queues())
+    !{boolean hasLetters = !model.queues().kept().isEmpty();}
     @if(model.rows().items().stream().anyMatch(row -> row.group() != null && row.group().lacksEnds()))
       <p class="notice warn"><strong>Some lags are incomplete.</strong> They leave out partitions whose leader did not answer.</p>
     @endif
@@ -22,7 +24,7 @@
         <div class="table"><table>
           <thead><tr>
             @template.ui.sort(visit = visit, key = "name", label = "Group")<th class="wide-only">Type</th><th>State</th><th class="num wide-only">Idle for</th><th class="num wide-only">Members</th>
-            <th class="wide-only">Topics</th>@template.ui.sort(visit = visit, key = "lag", label = "Lag", number = true)<th class="num wide-only">Oldest unread</th><th class="wide-only verdict-column">Verdict</th>
+            <th class="wide-only">Topics</th>@template.ui.sort(visit = visit, key = "lag", label = "Lag", number = true)@if(hasLetters)<th class="num">Dead</th>@endif<th class="num wide-only">Oldest unread</th><th class="wide-only verdict-column">Verdict</th>
           </tr></thead>
           <tbody>
           @for(GroupPages.Row row : model.rows().items())
@@ -32,11 +34,15 @@
               <td>@template.groups.state(state = row.listed().state())</td>
               <td class="num wide-only">${model.idle(row)}</td>
               @if(row.group() == null)
-                <td class="muted" colspan="5">No details</td>
+                <td class="muted" colspan="${hasLetters ? 6 : 5}">No details</td>
               @else
                 <td class="num wide-only">${Formats.number(row.group().members().size())}</td>
                 <td class="wrap wide-only">@template.ui.topics(names = row.group().topics())</td>
                 <td class="num">${GroupPages.lag(row.group())}</td>
+                @if(hasLetters)
+                  !{long letters = model.queues().letters(row.listed().id());}
+                  <td class="num">@if(letters > 0)<a href="${Links.deadLetters(row.listed().id())}">${Formats.number(letters)}</a>@else–@endif</td>
+                @endif
                 <td class="num wide-only">${GroupPages.age(row.group().ageMs())}</td>
                 <td class="wide-only verdict-column">@if(row.verdict() == null)–@else<span class="badge ${row.verdict().tone()}">${row.verdict().explanation().outlook()}</span>@endif</td>
               @endif

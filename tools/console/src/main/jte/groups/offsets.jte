@@ -24,7 +24,7 @@
         <div><dt>Ready</dt><dd>${Formats.number(total.ready())}</dd></div>
         <div><dt>In flight</dt><dd>${Formats.number(total.inFlight())}</dd></div>
         <div><dt>Waiting</dt><dd>${Formats.number(total.waiting())}</dd></div>
-        <div><dt>Dead</dt><dd>${model.dead().isLowerBound() ? "≥ " : ""}${Formats.number(model.dead().total())}</dd></div>
+        <div><dt>Dead</dt><dd>${model.letters()}</dd></div>
         <div><dt>Oldest unfinished</dt><dd>${total.oldest("–")}</dd></div>
       </dl>
     @endif

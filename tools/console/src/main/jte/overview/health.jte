@@ -21,6 +21,7 @@
           @if(!finding.advice().isEmpty() && !finding.advice().contains("partition explain"))
             <p class="muted">@template.ui.prose(text = finding.advice())</p>
           @endif
+          @if(finding.kind() == Finding.Kind.JOBS_FAILED)<p><a href="/dead-letters">See the dead letters</a></p>@endif
           @if(shown > 0)
             <p class="row muted">Explain
               @for(String name : partitions.subList(0, shown))<a href="${Links.partition(name)}">${name}</a>@endfor

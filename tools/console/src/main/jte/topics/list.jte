@@ -1,5 +1,6 @@
 @import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.client.admin.Traffic
+@import io.flotilla.console.groups.QueueReports
 @import io.flotilla.console.topics.*
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -10,6 +11,8 @@
     @if(visit.may().onCluster(Operation.DESCRIBE))<a href="/topic-rules">Rules</a>@endif
     @if(!visit.readOnly() && visit.may().createTopics())<a class="button primary push" href="/new-topic">Create topic</a>@endif
   </div>
+  <%-- A team starts here, and cannot see the overview's finding. --%>
+  @if(!visit.may().onCluster(Operation.DESCRIBE))@template.groups.lettersNotice(queues = QueueReports.of(visit))@endif
   <form class="toolbar" role="search" action="/topics">
     <input type="search" name="q" value="${visit.text("q")}" placeholder="Search by name" aria-label="Search by name">
     <input type="hidden" name="sort" value="${visit.text("sort")}">

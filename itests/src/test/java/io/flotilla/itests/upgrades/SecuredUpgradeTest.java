@@ -82,8 +82,8 @@ final class SecuredUpgradeTest {
             step();
         }
         assertWhole(shop.clients(), load);
-        assertThat(shop.cli().out("group redrive " + WORKERS + " --allow-duplicates"))
-                .containsPattern(JOBS.topic() + " +" + jobs.size() + " ");
+        assertThat(shop.cli().out("group redrive " + WORKERS + " --allow-duplicates --unverified send"))
+                .contains("to send " + jobs.size() + " jobs");
         Await.untilAsserted(() -> load.assertStored(standby.admin().clients()));
         Backup.await(primary.admin().cli());
         primary.brokers().assertLogsClean();

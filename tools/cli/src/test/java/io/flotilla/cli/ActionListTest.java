@@ -21,6 +21,9 @@ class ActionListTest {
     /** It needs a second cluster, so {@code StandbyTest} checks its preview. */
     private static final String RECOPY = "mirror recopy";
 
+    /** It needs a queue with letters, so {@code TeamLettersTest} checks its preview. */
+    private static final String DISCARD = "/group/dead-letters/discard";
+
     private static final String HARMLESS_COMMANDS = """
             # They only read.
             cluster health, cluster config get, cluster pids, cluster status, broker list, topic verify-remote, topic verify-table
@@ -73,8 +76,9 @@ class ActionListTest {
 
     @Test
     void everyActionOfTheConsoleHasAPreviewOrDeletesNothing() {
-        List<String> previewed =
-                DeletingActionsTest.forms().map(DeletingActionsTest.Form::route).toList();
+        List<String> previewed = Stream.concat(
+                        DeletingActionsTest.forms().map(DeletingActionsTest.Form::route), Stream.of(DISCARD))
+                .toList();
         assertThat(Console.actions()).containsAll(previewed);
         assertThat(Console.actions().stream().filter(route -> !previewed.contains(route)))
                 .as("the routes without a preview")

@@ -92,14 +92,13 @@ class DefaultQueueTest {
         awaitDead(2);
         succeeds("billing", "topic trim @ --all --yes");
 
-        String finding = "Share group %s keeps 2 jobs of topic %1$s".formatted(name);
         assertThat(run("admin", "cluster health").code()).isNotZero();
-        assertThat(run("admin", "cluster health").text()).contains(finding);
+        assertThat(run("admin", "cluster health").text()).contains("failed job");
         assertThat(succeeds("billing", "group redrive @ --yes")).contains("Sent 2 jobs");
 
         assertThat(work(2, job -> AcknowledgeType.ACCEPT).stream().map(String::length))
                 .containsExactlyInAnyOrder("small".length(), LARGE_BYTES);
-        assertThat(run("admin", "cluster health").text()).doesNotContain("Share group " + name);
+        assertThat(succeeds("admin", "group list --dead-letters")).doesNotContain(name);
         assertThat(succeeds("billing", "consume " + KEPT + " --from-beginning --until-end"))
                 .isEmpty();
     }
@@ -260,7 +259,7 @@ class DefaultQueueTest {
         Await.until(
                 "the queue goes on",
                 () -> !succeeds("billing", "group describe @").contains("max.message.bytes"));
-        assertThat(run("admin", "cluster health").text()).contains("Share group " + name + " keeps 1 job ");
+        assertThat(succeeds("admin", "group list --dead-letters")).containsPattern(name + " +exhausted +1 ");
         assertThat(succeeds("billing", "group redrive @ --yes")).contains("Sent 1 job");
     }
 

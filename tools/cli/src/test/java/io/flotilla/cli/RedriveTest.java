@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -39,6 +40,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,38 +51,48 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sends dead letters back with the command and the console. Each test has a group and a topic, which {@code @} stands for. */
 @Tag("ci")
 class RedriveTest {
-    private static ConsoleFixture fixture;
-    private static KafkaClient client;
+    /** The tag of the tests that run in the cluster with ACLs. */
+    private static final String ACLS = "acls";
+
+    private static ConsoleFixture open;
+    private static ConsoleFixture guarded;
 
     private final CommandFixture cli = new CommandFixture() {};
+    private ConsoleFixture fixture;
+    private KafkaClient client;
     private String name = "";
     private String topicId = "";
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        fixture = new ConsoleFixture(
-                dir,
-                false,
-                Map.of(
-                        "offsets.topic.num.partitions", "1",
-                        "transaction.state.log.num.partitions", "1",
-                        "share.coordinator.state.topic.num.partitions", "1",
-                        "group.share.min.record.lock.duration.ms", "1000",
-                        "group.share.min.heartbeat.interval.ms", "100",
-                        "group.share.heartbeat.interval.ms", "100",
-                        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                        "allow.everyone.if.no.acl.found", "true"));
-        client = KafkaClient.connect(fixture.bootstrap(), 30_000);
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "offsets.topic.num.partitions", "1",
+                "transaction.state.log.num.partitions", "1",
+                "share.coordinator.state.topic.num.partitions", "1",
+                "group.share.min.record.lock.duration.ms", "1000",
+                "group.share.min.heartbeat.interval.ms", "100",
+                "group.share.heartbeat.interval.ms", "100"));
+        open = new ConsoleFixture(dir.resolve("open"), false, settings);
+        settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        settings.put("allow.everyone.if.no.acl.found", "true");
+        guarded = new ConsoleFixture(dir.resolve("guarded"), false, settings);
     }
 
     @AfterAll
     static void stop() {
+        open.close();
+        guarded.close();
+    }
+
+    @AfterEach
+    void disconnect() {
         client.close();
-        fixture.close();
     }
 
     @BeforeEach
     void createQueue(TestInfo test) {
+        fixture = test.getTags().contains(ACLS) ? guarded : open;
+        client = KafkaClient.connect(fixture.bootstrap(), 30_000);
         name = test.getTestMethod().orElseThrow().getName();
         succeeds("topic create @ -p 2");
         topicId = Uuids.text(client.topic(name, false).topicId());
@@ -436,8 +448,10 @@ class RedriveTest {
     }
 
     @Test
-    void namesEachMissingRightAndWritesNothingUntilItHasAll() {
-        deadJobs(List.of("a"));
+    @Tag(ACLS)
+    void namesEachMissingRightAndWritesNothingUntilItHasAll() throws Exception {
+        succeeds("group alter @ -c errors.deadletterqueue.copy.record.enable=false");
+        reject(job("a"));
         for (String resource : List.of(
                 "topic @",
                 "topic dlq.@",
@@ -466,9 +480,9 @@ class RedriveTest {
     }
 
     @Test
+    @Tag(ACLS)
     void warnsOfReadersThatTheUserCannotSee() throws Exception {
-        deadJobs(List.of("a"));
-        succeeds("group seek @ --to-end");
+        reject(job("a"));
         succeeds("group seek billing --create consumer --topic @ --to-end");
         assertThat(succeeds("group redrive @")).contains("too: billing").doesNotContain("cannot see");
         ConsoleFixture.Visitor visitor = fixture.visitor(fixture.startConsole(Map.of()));
@@ -635,7 +649,7 @@ class RedriveTest {
                 : new NewRecord(job(copy).key(), job(copy).value(), headers, 0, null);
     }
 
-    private static void produce(String topic, Stream<NewRecord> records) {
+    private void produce(String topic, Stream<NewRecord> records) {
         try (Producer producer = new Producer(client, topic, (short) -1, Compression.NONE)) {
             records.forEach(producer::add);
             producer.flush();

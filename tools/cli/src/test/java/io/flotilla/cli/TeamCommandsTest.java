@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.cli.TeamCluster.Run;
 import io.flotilla.cli.TeamTable.Row;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.records.NewRecord;
-import io.flotilla.client.records.Producer;
 import io.flotilla.client.records.ProducerIdentity;
 import io.flotilla.client.records.TransactionRequests;
-import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.RecordHeader;
 import io.flotilla.wire.text.Uuids;
 import java.nio.file.Files;
@@ -96,10 +95,8 @@ class TeamCommandsTest {
                 RecordHeader.of("__dlq.errors.partition", "0"),
                 RecordHeader.of("__dlq.errors.offset", "2"),
                 RecordHeader.of("__dlq.errors.group", team + ".workers"));
-        try (Producer producer = new Producer(client, team + ".dlq", (short) -1, Compression.NONE)) {
-            producer.add(new NewRecord(null, null, headers, 0, null));
-            producer.flush();
-        }
+        assertThat(RawBatch.write(client, team + ".dlq", DeadLetterHeaders.BROKER_EPOCH, headers))
+                .isEqualTo(ErrorCode.NONE);
     }
 
     @AfterAll

@@ -11,11 +11,9 @@ import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupPause;
-import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import java.io.PrintWriter;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,47 +53,27 @@ public final class GroupCommand implements Runnable {
                 "Say what to do: list, describe, explain, alter, pause, resume, seek, export, redrive, delete-offsets or delete.");
     }
 
-    @Command(name = "list", description = "List the groups.")
+    @Command(name = "list", description = "List the groups, with their dead letters if there are any.")
     void list(
             @Mixin BootstrapOption cluster,
             @Option(names = "--type", paramLabel = "TYPE", description = "Only one of ${COMPLETION-CANDIDATES}.")
                     @Nullable
                     GroupType type,
             @Option(names = "--lag", description = "Add each group's number of members and its total lag.") boolean lag,
+            @Option(
+                            names = "--dead-letters",
+                            description =
+                                    "List the dead letters in built-in topics instead, also those of deleted groups.")
+                    boolean deadLetters,
             @Option(names = "--json", description = Json.HELP) boolean json) {
+        Usage.of(spec, "list").requireAtMostOne("--dead-letters", "--lag");
+        Usage.of(spec, "list").requireAtMostOne("--dead-letters", "--type");
         try (KafkaClient client = cluster.connect()) {
-            Groups groups = new Groups(client);
-            Listing listing = lag ? withLag(groups.summarizeAll(), type, json) : plain(groups.list(), type);
+            GroupList list = new GroupList(client, type, json);
+            Listing listing = deadLetters ? list.deadLetters() : lag ? list.withLag() : list.plain();
             listing.print(out(), json);
+            list.note().ifPresent(spec.commandLine().getErr()::println);
         }
-    }
-
-    private static Listing plain(List<Groups.Listed> groups, @Nullable GroupType type) {
-        Listing listing = new Listing("group", "state", "protocol", "type");
-        for (Groups.Listed group : groups) {
-            if (type == null || type == group.type()) {
-                listing.row(group.id(), group.state(), emptyToNull(group.protocol()), group.type());
-            }
-        }
-        return listing;
-    }
-
-    private static Listing withLag(List<GroupSummary> groups, @Nullable GroupType type, boolean json) {
-        Listing listing = new Listing("group", "state", "protocol", "type", "members", "lag", "ageMs", "lagComplete");
-        for (GroupSummary group : groups) {
-            if (type == null || type == group.type()) {
-                listing.row(
-                        group.id(),
-                        group.state(),
-                        emptyToNull(group.protocol()),
-                        group.type(),
-                        group.members().size(),
-                        group.lag(),
-                        group.ageMs(),
-                        !group.lacksLags());
-            }
-        }
-        return json ? listing : listing.without("ageMs").without("lagComplete");
     }
 
     @Command(
@@ -183,10 +161,6 @@ public final class GroupCommand implements Runnable {
                 out().println("Group " + existing.id() + " was not paused");
             }
         }
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 
     private PrintWriter out() {

@@ -13,6 +13,8 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Groups.Listed;
 import io.flotilla.client.groups.OffsetLoss;
+import io.flotilla.client.preview.Preview;
+import io.flotilla.client.queues.QueueReport;
 import io.flotilla.wire.message.RedriveGroups;
 import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
@@ -75,10 +77,17 @@ final class GroupDeleteCommand implements Runnable {
                 deleteMatches(client, patterns, minIdle);
             } else {
                 List<String> named = ids.stream().distinct().toList();
-                cluster.confirmation(client).require(OffsetLoss.ofDeletion(client, named), yes);
+                cluster.confirmation(client).require(preview(client, named), yes);
                 deleteEach(new Groups(client), named);
             }
         }
+    }
+
+    private static Preview preview(KafkaClient client, List<String> ids) {
+        Preview offsets = OffsetLoss.ofDeletion(client, ids);
+        return offsets.isHarmless()
+                ? offsets
+                : QueueReport.readIfSupported(client).addTo(offsets, ids);
     }
 
     private Duration parseIdle(String text) {
@@ -112,8 +121,7 @@ final class GroupDeleteCommand implements Runnable {
             warnOfRecentUse(matches, idleTimes);
         }
         cluster.confirmation(client)
-                .warn(OffsetLoss.ofDeletion(
-                        client, matches.stream().map(Listed::id).toList()));
+                .warn(preview(client, matches.stream().map(Listed::id).toList()));
         if (matches.isEmpty()) {
             err().println("No group without members matches."
                     + (regex ? " A pattern must match the whole id, as in 'report-.*'." : ""));

@@ -13,6 +13,7 @@ import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.queues.Backlog;
 import io.flotilla.client.queues.DeadLetterCount;
+import io.flotilla.client.queues.QueueReport;
 import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -41,7 +42,7 @@ record GroupFormat(
         return group.type() == GroupType.SHARE
                 ? new GroupFormat(
                         group,
-                        BlockedQueue.of(client, id),
+                        QueueReport.read(client).blocked(id),
                         Backlog.of(client, id),
                         DeadLetterCount.of(client, id, topic -> true),
                         losses,

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         name = "redrive",
         description = {
             "Send a share group's dead letters back to their topics.",
-            "Each letter is sent once: a redrive continues where the last one ended or was interrupted."
+            "Each job is sent once: a redrive continues where the last one ended or was interrupted."
         })
 final class GroupRedriveCommand implements Runnable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -67,7 +67,7 @@ final class GroupRedriveCommand implements Runnable {
             names = "--unverified",
             paramLabel = "ACTION",
             description =
-                    "For a letter without checksum or copy, whose offset may hold another job: stop (default), send or skip.")
+                    "For a letter that a client may have made up, or whose offset may hold another job: stop (default), send or skip.")
     private Redrive.Unverified unverified = Redrive.Unverified.STOP;
 
     @Option(names = "--yes", description = "Send them; without it they are only counted.")

@@ -161,7 +161,7 @@ class StandbyQueueTest {
         Await.until("health reports one job", () -> {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             Flotilla.run(InputStream.nullInputStream(), out, out, "cluster", "health", "-b", cluster.address());
-            return out.toString(UTF_8).contains("Share group workers keeps 1 job of topic jobs");
+            return out.toString(UTF_8).contains("Share group workers keeps 1 failed job");
         });
     }
 

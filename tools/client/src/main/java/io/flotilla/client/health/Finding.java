@@ -103,7 +103,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "Deliveries stop once dead letters hold all locks. Remove the cause, or choose another dead-letter topic; see docs/develop/queues.md."),
         JOBS_FAILED(
                 Severity.WARNING,
-                "Fix the workers and run `flotilla group redrive GROUP`, or discard the jobs; see docs/develop/queues.md."),
+                "`flotilla group list --dead-letters` lists them. Fix the workers and run `flotilla group redrive GROUP`, or discard the jobs; see docs/develop/queues.md."),
         MIRROR_STOPPED(
                 Severity.WARNING,
                 "`flotilla mirror status` says why. Fail over or copy again; see docs/operate/mirroring.md."),

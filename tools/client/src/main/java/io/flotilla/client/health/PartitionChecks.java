@@ -1,20 +1,15 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.ClusterState.Presence;
-import io.flotilla.client.admin.KeptJobs;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The findings about partitions. Each kind is one finding, however many partitions it concerns. */
@@ -106,31 +101,6 @@ final class PartitionChecks {
                 Kind.TRANSACTION_STUCK,
                 "A transaction has blocked read_committed consumers for over " + Amounts.duration(MAX_TRANSACTION_AGE),
                 reported(cluster, replica -> replica.leading() && replica.txnAgeMs() > MAX_TRANSACTION_AGE.toMillis()));
-    }
-
-    /** One finding for each group, with the cause of its first partition. */
-    static Stream<Finding> queues(ClusterState cluster) {
-        return cluster.blockedQueues().stream()
-                .sorted(Comparator.comparing(BlockedQueue::partition))
-                .collect(Collectors.groupingBy(BlockedQueue::group, TreeMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .flatMap(queues -> about(
-                        Kind.QUEUE_BLOCKED,
-                        "Share group " + queues.get(0).group() + " "
-                                + queues.get(0).cause(),
-                        queues.stream()
-                                .map(queue -> queue.partition().toString())
-                                .toList()));
-    }
-
-    static Stream<Finding> failedJobs(ClusterState cluster) {
-        return cluster.keptJobs().stream()
-                .sorted(Comparator.comparing(KeptJobs::group).thenComparing(KeptJobs::topic))
-                .map(kept -> new Finding(
-                        Kind.JOBS_FAILED,
-                        "Share group %s keeps %s of topic %s that ran out of deliveries"
-                                .formatted(kept.group(), Amounts.count(kept.count(), "job"), kept.topic())));
     }
 
     static Stream<Finding> moves(ClusterState cluster) {

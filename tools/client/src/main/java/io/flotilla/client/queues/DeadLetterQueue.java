@@ -10,14 +10,12 @@ import io.flotilla.client.groups.ShareOffsets;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
-import io.flotilla.wire.message.ListBlockedQueuesRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RedriveGroups;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -57,7 +55,8 @@ public record DeadLetterQueue(String group, List<String> topics, boolean readsCo
         }
     }
 
-    static List<String> builtInTopics(KafkaClient client, String group) {
+    /** Returns those of a group that the user may describe. They outlive the group. */
+    public static List<String> builtInTopics(KafkaClient client, String group) {
         return new Topics(client)
                 .list().stream()
                         .map(MetadataResponse.Topic::name)
@@ -67,30 +66,20 @@ public record DeadLetterQueue(String group, List<String> topics, boolean readsCo
                         .toList();
     }
 
-    /** Returns the topics in which the group has a start offset, or nothing if the user may not describe the group. */
-    Optional<Set<String>> topicsRead(KafkaClient client) {
+    /** Returns the group's stored start offsets, or nothing if the user may not describe the group. */
+    Optional<Map<TopicPartition, Long>> startOffsets(KafkaClient client) {
         try {
             var offsets =
                     client.retrying(() -> new ShareOffsets(client, client.coordinator(group)).readAll(List.of(group)));
-            return Optional.of(offsets.values().stream()
-                    .flatMap(figures -> figures.starts().keySet().stream())
-                    .map(TopicPartition::topic)
-                    .collect(Collectors.toSet()));
+            Map<TopicPartition, Long> starts = new HashMap<>();
+            offsets.values().forEach(figures -> starts.putAll(figures.starts()));
+            return Optional.of(starts);
         } catch (ClientException e) {
             if (e.isDenial()) {
                 return Optional.empty();
             }
             throw e;
         }
-    }
-
-    /** Whether the group has unsent letters in built-in topics that the user may not describe. Warns of brokers that do not answer. */
-    boolean hasHiddenLetters(KafkaClient client) {
-        var request = ListBlockedQueuesRequest.builder().redriveOf(group).build();
-        return client.brokers()
-                .askAll(probe -> probe.ask(request).keepsHidden())
-                .orWarn("the search for further dead letters")
-                .containsValue(true);
     }
 
     /** The id of the consumer group that stores the progress of redrives, and their transactional id. */

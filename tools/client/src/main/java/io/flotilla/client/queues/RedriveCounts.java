@@ -15,7 +15,9 @@ public final class RedriveCounts {
         COPY,
         COPY_WITHOUT_HEADERS,
         GONE,
+        EXPIRED,
         UNVERIFIED,
+        UNMARKED,
         FOREIGN,
         REPEATED_LETTER,
         SENT_BEFORE_ABORT
@@ -38,12 +40,12 @@ public final class RedriveCounts {
         return new RedriveCounts(sum);
     }
 
-    /** Sent from the original record. */
+    /** Sent from the original record, because the letter has no whole copy. */
     public long originals() {
         return count(Outcome.ORIGINAL);
     }
 
-    /** Sent from the letter's copy, because the original is gone. */
+    /** Sent from the letter's copy. */
     public long copies() {
         return count(Outcome.COPY) + count(Outcome.COPY_WITHOUT_HEADERS);
     }
@@ -53,9 +55,9 @@ public final class RedriveCounts {
         return count(Outcome.GONE);
     }
 
-    /** Not sent, because the record at the letter's offset may be another job. */
+    /** Not sent, because the record at the letter's offset may be another job, or a client may have made up the letter. */
     public long unverified() {
-        return count(Outcome.UNVERIFIED);
+        return count(Outcome.UNVERIFIED) + count(Outcome.UNMARKED);
     }
 
     /** Skipped, because the job was sent already. */
@@ -79,6 +81,10 @@ public final class RedriveCounts {
                 case GONE -> cautions.add("Skipped: " + letters + " without a copy, whose original is gone.");
                 case UNVERIFIED ->
                     cautions.add("Unverified and not sent: " + letters + " with neither a checksum nor a copy.");
+                case UNMARKED ->
+                    cautions.add("Unverified and not sent: " + letters + " that a client or an older release wrote.");
+                case EXPIRED ->
+                    cautions.add("Skipped: " + Amounts.count(count, "rejected job") + " that the topic no longer has.");
                 case FOREIGN ->
                     cautions.add("Not sent: " + letters
                             + " for a topic that the group has not read. The redrive will stop at the first.");
@@ -91,7 +97,7 @@ public final class RedriveCounts {
         return cautions;
     }
 
-    private long count(Outcome outcome) {
+    long count(Outcome outcome) {
         return counts.getOrDefault(outcome, 0L);
     }
 }

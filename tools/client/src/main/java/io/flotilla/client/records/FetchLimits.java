@@ -6,6 +6,7 @@ import io.flotilla.wire.message.FetchRequest;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,13 +20,14 @@ public record FetchLimits(Isolation isolation, int waitMs, int maxBytes, int par
     /** Builds a request without a session. */
     public FetchRequest request(
             List<TopicPartition> partitions, ToLongFunction<TopicPartition> offset, Function<String, UUID> topicId) {
-        return request(partitions, offset, topicId, "");
+        return request(partitions, offset, any -> partitionBytes, topicId, "");
     }
 
     /** Builds a request without a session for a consumer in a rack, which the leader may redirect to a follower there. */
     FetchRequest request(
             List<TopicPartition> partitions,
             ToLongFunction<TopicPartition> offset,
+            ToIntFunction<TopicPartition> wantedBytes,
             Function<String, UUID> topicId,
             String rack) {
         return FetchRequest.builder()
@@ -39,7 +41,7 @@ public record FetchLimits(Isolation isolation, int waitMs, int maxBytes, int par
                         partition -> FetchRequest.Partition.builder()
                                 .partition(partition.partition())
                                 .fetchOffset(offset.applyAsLong(partition))
-                                .partitionMaxBytes(partitionBytes)
+                                .partitionMaxBytes(Math.min(partitionBytes, wantedBytes.applyAsInt(partition)))
                                 .build(),
                         (topic, asked) -> new FetchRequest.Topic(topic, topicId.apply(topic), asked)))
                 .build();

@@ -50,10 +50,16 @@ public final class Fetcher {
     private int lastBroker = -1;
     private boolean abortedOnly;
 
+    /** Null unless its creator gave one. */
+    private FetchCache cache;
+
     /** Takes one record at a time; its buffers are good during the call only. Says whether to go on. */
     @FunctionalInterface
     public interface RecordHandler {
         boolean handle(TopicPartition partition, Record record);
+
+        /** Announces the batch of the next records. It is good during the call only. */
+        default void begin(TopicPartition partition, RecordBatch batch) {}
     }
 
     /** A handler that also learns what became of each record's transaction. */
@@ -72,6 +78,15 @@ public final class Fetcher {
         this.topics = topics;
         this.isolation = isolation;
         this.directory = TopicDirectory.of(client, topics);
+    }
+
+    /**
+     * Creates a fetcher of uncommitted records that fetches nothing twice if its handler stops early, and about no more than it needs to
+     * reach the offsets given to {@link #stopAt}.
+     */
+    public Fetcher(KafkaClient client, List<String> topics, FetchCache cache) {
+        this(client, topics, Isolation.READ_UNCOMMITTED);
+        this.cache = cache;
     }
 
     /** Returns a fetcher that hands over only the records of aborted transactions. */
@@ -123,7 +138,28 @@ public final class Fetcher {
             KafkaClient.pause(WAIT_MS);
             return;
         }
-        Map<TopicPartition, FetchResponse.Partition> fetched = client.retrying(() -> {
+        Map<TopicPartition, FetchResponse.Partition> fetched = cached();
+        if (fetched.isEmpty()) {
+            fetched = fetchWithRetries(handler, warnings);
+        }
+        for (var partition : fetched.entrySet()) {
+            if (!deliver(partition.getKey(), partition.getValue(), handler)) {
+                return;
+            }
+        }
+    }
+
+    private Map<TopicPartition, FetchResponse.Partition> cached() {
+        Map<TopicPartition, FetchResponse.Partition> found = new LinkedHashMap<>();
+        if (cache != null) {
+            unfinished().forEach(each -> found.computeIfAbsent(each, same -> cache.get(each, positions.get(each))));
+        }
+        return found;
+    }
+
+    private Map<TopicPartition, FetchResponse.Partition> fetchWithRetries(
+            RecordHandler handler, Consumer<String> warnings) {
+        return client.retrying(() -> {
             try {
                 return fetch(handler instanceof OutcomeHandler && isolation == Isolation.READ_UNCOMMITTED, warnings);
             } catch (ClientException e) {
@@ -138,11 +174,6 @@ public final class Fetcher {
                 throw e;
             }
         });
-        for (var partition : fetched.entrySet()) {
-            if (!deliver(partition.getKey(), partition.getValue(), handler)) {
-                return;
-            }
-        }
     }
 
     /**
@@ -239,7 +270,7 @@ public final class Fetcher {
     private Map<TopicPartition, FetchResponse.Partition> fetch(
             List<TopicPartition> partitions, Isolation level, int waitMs, Consumer<String> warnings) {
         FetchRequest request = new FetchLimits(level, waitMs, MAX_BYTES, PARTITION_BYTES)
-                .request(partitions, positions::get, directory::id, replicas.rack(System.nanoTime()));
+                .request(partitions, positions::get, this::bytesOf, directory::id, replicas.rack(System.nanoTime()));
         FetchResponse response = client.call(lastBroker, request, waitMs + client.timeoutMs());
         ClientException.check(response.errorCode(), doing(), null);
         Map<TopicPartition, FetchResponse.Partition> fetched = new LinkedHashMap<>();
@@ -252,7 +283,16 @@ public final class Fetcher {
         fetched.forEach(this::check);
         fetched.forEach(
                 (partition, answer) -> replicas.redirect(partition, answer.preferredReadReplica(), System.nanoTime()));
+        if (cache != null) {
+            fetched.forEach((partition, answer) -> cache.put(partition, positions.get(partition), answer.records()));
+        }
         return fetched;
+    }
+
+    private int bytesOf(TopicPartition partition) {
+        return cache == null
+                ? PARTITION_BYTES
+                : cache.bytesOf(end(partition) - positions.get(partition), PARTITION_BYTES);
     }
 
     /** A store that hangs causes no error for a long time, and the answers of other leaders keep a retry from ever giving up. */
@@ -301,7 +341,11 @@ public final class Fetcher {
         return FetchedBatches.forEach(partition, fetched.records(), batch -> {
             boolean isAborted = aborted.hides(batch);
             boolean goOn = true;
-            if (!batch.isControl() && (isAborted == abortedOnly || isolation == Isolation.READ_UNCOMMITTED)) {
+            boolean inRange = batch.nextOffset() > positions.get(partition) && batch.baseOffset() < end(partition);
+            if (inRange
+                    && !batch.isControl()
+                    && (isAborted == abortedOnly || isolation == Isolation.READ_UNCOMMITTED)) {
+                handler.begin(partition, batch);
                 Outcome outcome = isAborted ? Outcome.ABORTED : outcomeOf(batch, outcomes);
                 goOn = FetchedBatches.forEachRecord(
                         partition,

@@ -166,15 +166,15 @@ final class ProducePipeline implements AutoCloseable {
         }
     }
 
-    /** A request holds at most one batch of a partition. */
+    /** Returns the batches that may be sent now, those of each partition in order. */
     private Map<Integer, List<PendingBatch>> nextByLeader() {
         Map<Integer, List<PendingBatch>> next = new TreeMap<>();
         queues.forEach((partition, queue) -> queue.stream()
                 // Without sequence numbers, a second batch could overtake one that is retried.
                 .limit(acks == Producer.ACKS_ALL && started.contains(partition) ? maxInFlight : 1)
                 .filter(batch -> batch.state == State.WAITING)
-                .findFirst()
-                .ifPresent(batch -> next.computeIfAbsent(leaders.getOrDefault(partition, -1), id -> new ArrayList<>())
+                .limit(transactionalId == null ? 1 : maxInFlight)
+                .forEach(batch -> next.computeIfAbsent(leaders.getOrDefault(partition, -1), id -> new ArrayList<>())
                         .add(batch)));
         return next;
     }
@@ -186,15 +186,11 @@ final class ProducePipeline implements AutoCloseable {
                 || (!earlier.isEmpty() && earlier.get(0).connection().isExpiring())) {
             return false;
         }
-        int count = 0;
-        for (long bytes = 0; count < candidates.size() && bytes < REQUEST_BYTES; count++) {
-            bytes += candidates.get(count).bytes.readableBytes();
-        }
-        List<PendingBatch> batches = candidates.subList(0, count);
         try {
             BrokerConnection connection = earlier.isEmpty()
                     ? client.connection(broker)
                     : earlier.get(0).connection();
+            List<PendingBatch> batches = oneRequest(candidates, connection.isFlotilla());
             // A write that fails has not sent the end of the request, so the broker has none of its batches.
             BrokerConnection.Sent sent = connection.sendUpTo(
                     transactionalId == null ? Short.MAX_VALUE : TransactionRequests.PRODUCE_VERSION,
@@ -212,6 +208,20 @@ final class ProducePipeline implements AutoCloseable {
             pause(e);
             return false;
         }
+    }
+
+    /** @param repeatsPartitions whether the broker appends every entry of a request in order. Kafka keeps only one for each partition */
+    private static List<PendingBatch> oneRequest(List<PendingBatch> candidates, boolean repeatsPartitions) {
+        List<PendingBatch> batches = new ArrayList<>();
+        Set<Integer> partitions = new HashSet<>();
+        long bytes = 0;
+        for (PendingBatch batch : candidates) {
+            if (bytes < REQUEST_BYTES && (partitions.add(batch.partition) || repeatsPartitions)) {
+                batches.add(batch);
+                bytes += batch.bytes.readableBytes();
+            }
+        }
+        return batches;
     }
 
     /** A broker that enforces a quota reads nothing for the time that it announced. */
@@ -239,18 +249,20 @@ final class ProducePipeline implements AutoCloseable {
     }
 
     private void receive(Request request) {
-        Map<Integer, ProduceResponse.Partition> answers = new HashMap<>();
+        Map<Integer, Deque<ProduceResponse.Partition>> answers = new HashMap<>();
         try {
             ProduceResponse response = request.connection().receive(request.sent(), ProduceResponse.class, timeoutMs());
             throttleMs = Math.max(throttleMs, response.throttleTimeMs());
             response.responses().stream()
                     .flatMap(each -> each.partitionResponses().stream())
-                    .forEach(answer -> answers.put(answer.index(), answer));
+                    .forEach(answer -> answers.computeIfAbsent(answer.index(), index -> new ArrayDeque<>())
+                            .add(answer));
         } catch (ClientException e) {
             pause(e);
         }
         for (PendingBatch batch : request.batches()) {
-            ProduceResponse.Partition answer = answers.get(batch.partition);
+            ProduceResponse.Partition answer =
+                    answers.getOrDefault(batch.partition, new ArrayDeque<>()).poll();
             ErrorCode error = answer == null ? ErrorCode.NETWORK_EXCEPTION : ErrorCode.of(answer.errorCode());
             // A duplicate is what an earlier attempt wrote whose acknowledgement was lost.
             if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {

@@ -70,7 +70,11 @@ public final class TransactionRequests {
     }
 
     /** Adds the offsets of a group without members to the transaction. */
-    void addOffsets(KafkaClient kafka, ProducerIdentity producer, String group, Map<TopicPartition, Long> offsets) {
+    void addOffsets(
+            KafkaClient kafka,
+            ProducerIdentity producer,
+            String group,
+            Map<TopicPartition, TransactionalProducer.Offset> offsets) {
         String doing = "committing offsets of group " + group;
         var add = new AddOffsetsToTxnRequest(transactionalId, producer.id(), producer.epoch(), group);
         short code =
@@ -86,8 +90,11 @@ public final class TransactionRequests {
                 .producerEpoch(producer.epoch())
                 .topics(TopicPartition.nest(
                         offsets.keySet(),
-                        partition -> new TxnOffsetCommitRequest.Partition(
-                                partition.partition(), Objects.requireNonNull(offsets.get(partition)), -1, ""),
+                        partition -> {
+                            var offset = Objects.requireNonNull(offsets.get(partition));
+                            return new TxnOffsetCommitRequest.Partition(
+                                    partition.partition(), offset.offset(), -1, offset.metadata());
+                        },
                         (topic, partitions) -> TxnOffsetCommitRequest.Topic.builder()
                                 .name(topic)
                                 .partitions(partitions)

@@ -32,6 +32,9 @@ public final class TransactionalProducer implements AutoCloseable {
         }
     }
 
+    /** A group's offset, with the text that its consumer keeps with it. */
+    public record Offset(long offset, String metadata) {}
+
     /** Fences any other producer with this transactional id, and aborts its open transaction. */
     public TransactionalProducer(KafkaClient client, String id) {
         this.client = client;
@@ -45,7 +48,7 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     /** Runs one transaction. The records go last, so that a missing right leaves no aborted records. */
-    public void commit(List<Write> writes, String group, Map<TopicPartition, Long> offsets) {
+    public void commit(List<Write> writes, String group, Map<TopicPartition, Offset> offsets) {
         if (epochUsed) {
             nextEpoch();
         }

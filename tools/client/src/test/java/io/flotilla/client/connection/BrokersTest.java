@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.FakeKafka;
 import io.flotilla.client.TopicPartition;
-import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.admin.Traffic;
 import io.flotilla.client.groups.ExpiredUnread;
 import io.flotilla.client.groups.Groups;
+import io.flotilla.client.queues.QueueReport;
 import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -122,12 +122,12 @@ class BrokersTest {
             assertThat(ExpiredUnread.of(client, "billing"))
                     .extracting(ExpiredUnread::records)
                     .containsExactly(7L);
-            assertThat(BlockedQueue.of(client, "billing")).isEmpty();
+            assertThat(QueueReport.read(client).blocked("billing")).isEmpty();
         }
         assertThat(warnings)
                 .containsExactly(
                         "broker 2 did not answer, so the count of expired records may be incomplete",
-                        "broker 2 did not answer, so the list of blocked queues may be incomplete");
+                        "broker 2 did not answer, so the count of dead letters may be incomplete");
     }
 
     @Test

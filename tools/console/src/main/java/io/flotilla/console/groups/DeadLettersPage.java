@@ -4,16 +4,21 @@ import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.memory.Lease;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.admin.KeptJobs;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.Groups;
 import io.flotilla.client.queues.DeadLetter;
 import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.DeadLetterReader;
+import io.flotilla.client.queues.QueueReport;
 import io.flotilla.client.queues.Redrive;
 import io.flotilla.client.records.Excerpt;
+import io.flotilla.client.topics.Partial;
 import io.flotilla.console.records.Rendering;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
+import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
@@ -23,11 +28,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lists a share group's dead letters, previews their redrive, and runs it. */
+/** Lists the dead letters of all groups and of one, previews their redrive, and runs it. */
 public final class DeadLettersPage {
     private static final String PATH = "/group/dead-letters";
     private static final int MAX_ROWS = 1_000;
@@ -44,9 +51,15 @@ public final class DeadLettersPage {
         this.memory = memory;
     }
 
-    /** {@code preview} is null until the user has asked for one. */
+    /** {@code group} is null if it was deleted, and {@code preview} until the user has asked for one. */
     public record Model(
-            Group group, Part<Letters> letters, @Nullable Attempt<Result> preview) {}
+            String id,
+            @Nullable Group group,
+            Part<Letters> letters,
+            @Nullable Attempt<Result> preview) {}
+
+    /** The letters in all built-in topics. {@code deleted} has those whose groups no longer exist. */
+    public record Overview(Paging<KeptJobs> rows, long letters, Set<KeptJobs> deleted) {}
 
     /** The first of {@code count} letters; more may exist unless it is {@code complete}. */
     public record Letters(List<String> topics, List<Row> rows, long count, boolean complete) {}
@@ -91,17 +104,45 @@ public final class DeadLettersPage {
         DeadLettersPage page = new DeadLettersPage(memory);
         router.get(PATH, page::show);
         router.post(PATH, page::send);
+        router.get("/dead-letters", DeadLettersPage::overview);
+        DiscardForm.addTo(router);
+    }
+
+    private static Response overview(Visit visit) {
+        QueueReport report = QueueReport.read(visit.client());
+        Partial<Groups.Listed> groups = new Groups(visit.client()).listAvailable();
+        List<KeptJobs> deleted = groups.isComplete()
+                ? report.keptByOthers(
+                        groups.items().stream().map(Groups.Listed::id).toList())
+                : List.of();
+        List<KeptJobs> kept = report.kept().stream()
+                .sorted(Comparator.comparingLong(KeptJobs::count).reversed())
+                .toList();
+        return visit.page(
+                "groups/allLetters", new Overview(Paging.of(visit, kept), KeptJobs.total(kept), Set.copyOf(deleted)));
+    }
+
+    /** Returns null for a deleted group that has left a built-in topic. */
+    static @Nullable Group group(Visit visit) {
+        Optional<Group> found = new Groups(visit.client()).find(visit.text("id"));
+        if (found.isPresent()) {
+            return found.get();
+        }
+        return DeadLetterQueue.builtInTopics(visit.client(), visit.text("id")).isEmpty()
+                ? GroupPages.find(visit)
+                : null;
     }
 
     private Response show(Visit visit) {
-        Group group = GroupPages.find(visit);
+        Group group = group(visit);
         Attempt<Result> preview =
                 visit.text("preview").isEmpty() ? null : Attempt.of(() -> redrive(visit, true, READ_TIME));
-        return visit.page("groups/letters", new Model(group, Part.load(() -> letters(visit, group)), preview));
+        return visit.page(
+                "groups/letters", new Model(visit.text("id"), group, Part.load(() -> letters(visit)), preview));
     }
 
-    private static Letters letters(Visit visit, Group group) {
-        DeadLetterQueue queue = DeadLetterQueue.of(visit.client(), group.id());
+    private static Letters letters(Visit visit) {
+        DeadLetterQueue queue = DeadLetterQueue.of(visit.client(), visit.text("id"));
         List<Row> rows = new ArrayList<>();
         long[] count = {0};
         boolean complete = DeadLetterReader.scan(visit.client(), queue, READ_TIME, letter -> {
@@ -121,7 +162,7 @@ public final class DeadLettersPage {
         if (!result.complete()) {
             sentences.add("More letters remain: redrive again, or use flotilla group redrive.");
         }
-        return visit.done(PATH + "?id=" + Links.encode(visit.text("id")), String.join(" ", sentences));
+        return visit.done(Links.deadLetters(visit.text("id")), String.join(" ", sentences));
     }
 
     private Result redrive(Visit visit, boolean dryRun, Duration limit) {

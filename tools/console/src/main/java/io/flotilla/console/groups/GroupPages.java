@@ -11,6 +11,8 @@ import io.flotilla.client.groups.Groups.Listed;
 import io.flotilla.client.groups.ProcessorGraph;
 import io.flotilla.client.queues.Backlog;
 import io.flotilla.client.queues.DeadLetterCount;
+import io.flotilla.client.queues.QueueReport;
+import io.flotilla.client.queues.QueueStatus;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;
@@ -39,7 +41,7 @@ public final class GroupPages {
             Listed listed, @Nullable Group group, @Nullable Verdict verdict) {}
 
     /** A page of the groups that match the filters, and all that were listed. */
-    public record Listing(Paging<Row> rows, Partial<Listed> all, Map<String, Duration> idleTimes) {
+    public record Listing(Paging<Row> rows, Partial<Listed> all, Map<String, Duration> idleTimes, QueueReport queues) {
         /** Writes how long a group has had no member and no commit. */
         public String idle(Row row) {
             Duration time = idleTimes.get(row.listed().id());
@@ -51,6 +53,14 @@ public final class GroupPages {
     public record Details(Group group, Verdict verdict, DeadLetterCount dead) {
         public Backlog backlog() {
             return verdict.backlog();
+        }
+
+        /** Writes how many letters the group has. The brokers count those that the user may not read, too. */
+        public String letters() {
+            QueueStatus queue = verdict.queue();
+            return queue.letters() == 0
+                    ? Formats.number(dead.total())
+                    : (queue.isLowerBound() ? "≥ " : "") + Formats.number(queue.letters());
         }
     }
 
@@ -115,7 +125,7 @@ public final class GroupPages {
                 .toList();
         return visit.page(
                 "groups/list",
-                new Listing(page.with(rows), all, groups.idleTimes().byGroup()));
+                new Listing(page.with(rows), all, groups.idleTimes().byGroup(), QueueReports.of(visit)));
     }
 
     private static List<Listed> matching(Visit visit, List<Listed> groups) {
@@ -147,7 +157,8 @@ public final class GroupPages {
         Group group = find(visit);
         DeadLetterCount dead =
                 group.type() == GroupType.SHARE ? deadLetters(visit, group.id()) : DeadLetterCount.UNKNOWN;
-        return new Details(group, Verdict.observe(visit, group, Losses.read(visit.client(), group)), dead);
+        Losses losses = Losses.read(visit.client(), group);
+        return new Details(group, Verdict.observe(visit, group, losses, QueueReports.status(visit, group, dead)), dead);
     }
 
     private static DeadLetterCount deadLetters(Visit visit, String id) {

@@ -7,6 +7,8 @@ import io.flotilla.client.explain.group.Samples;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupHistory;
 import io.flotilla.client.queues.Backlog;
+import io.flotilla.client.queues.DeadLetterCount;
+import io.flotilla.client.queues.QueueStatus;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Visit;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A group's explanation and recent lag. A session's pages share it, and each reload adds a sample, so no request waits. */
 @NullMarked
-public record Verdict(GroupExplanation explanation, Backlog backlog, Samples samples, Trend trend) {
+public record Verdict(GroupExplanation explanation, Backlog backlog, QueueStatus queue, Samples samples, Trend trend) {
     private static final Duration MAX_AGE = Duration.ofDays(1);
     private static final int MAX_GROUPS = 2 * Paging.SIZE;
     private static final long REUSE_MS = 15_000;
@@ -47,18 +49,18 @@ public record Verdict(GroupExplanation explanation, Backlog backlog, Samples sam
         }
     }
 
-    static Verdict observe(Visit visit, Group group, Losses losses) {
+    static Verdict observe(Visit visit, Group group, Losses losses, QueueStatus queue) {
         Kept kept = Kept.of(visit);
         Verdict last = kept.get(group.id());
-        GroupObserver.Result result =
-                new GroupObserver(visit.client()).observe(last == null ? Samples.NONE : last.samples(), group, losses);
+        GroupObserver.Result result = new GroupObserver(visit.client())
+                .observe(last == null ? Samples.NONE : last.samples(), group, losses, queue);
         Trend trend = last == null ? Trend.NONE : last.trend();
         Long lag = group.lag();
         // A sum that lacks partitions would look like progress.
         if (lag != null && !group.lacksEnds()) {
             trend = trend.plus(new Trend.Sample(result.samples().last().atMs(), lag));
         }
-        Verdict verdict = new Verdict(result.explanation(), result.backlog(), result.samples(), trend);
+        Verdict verdict = new Verdict(result.explanation(), result.backlog(), queue, result.samples(), trend);
         kept.put(group.id(), verdict);
         return verdict;
     }
@@ -66,7 +68,9 @@ public record Verdict(GroupExplanation explanation, Backlog backlog, Samples sam
     /** Samples a group less often while it does not change. Returns null if its coordinator fails, so that the other groups still show. */
     public static @Nullable Verdict forList(Visit visit, Group group) {
         Verdict last = Kept.of(visit).get(group.id());
+        QueueStatus queue = QueueReports.status(visit, group, DeadLetterCount.UNKNOWN);
         boolean reusable = last != null
+                && last.queue().equals(queue)
                 && last.explanation().isFinal()
                 && last.group().members().equals(group.members())
                 && Objects.equals(last.group().lag(), group.lag())
@@ -75,7 +79,8 @@ public record Verdict(GroupExplanation explanation, Backlog backlog, Samples sam
                         < REUSE_MS;
         return reusable
                 ? last
-                : Part.load(() -> observe(visit, group, Losses.FROM_OFFSETS)).found();
+                : Part.load(() -> observe(visit, group, Losses.FROM_OFFSETS, queue))
+                        .found();
     }
 
     public Group group() {

@@ -1,5 +1,6 @@
 package io.flotilla.console.overview;
 
+import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Groups.Listed;
@@ -28,7 +29,7 @@ final class GroupScan {
     private List<Listed> suspects = List.of();
     private long nextListNanos = System.nanoTime();
 
-    /** Returns the verdicts that name a cause. */
+    /** Returns the verdicts that name a cause. Dead letters do not count, because they have a finding. */
     synchronized List<Verdict> step(Visit visit) {
         Groups groups = new Groups(visit.client());
         if (remaining.isEmpty() && System.nanoTime() - nextListNanos >= 0) {
@@ -46,7 +47,8 @@ final class GroupScan {
         suspects = worst.stream().map(group -> slice.get(group.id())).toList();
         return worst.stream()
                 .flatMap(group -> Stream.ofNullable(Verdict.forList(visit, group)))
-                .filter(verdict -> !verdict.explanation().causes().isEmpty())
+                .filter(verdict ->
+                        verdict.explanation().causes().stream().anyMatch(cause -> cause.kind() != Kind.DEAD_LETTERS))
                 .toList();
     }
 

@@ -32,6 +32,10 @@ public final class Links {
     }
 
     /** Like {@link #group}, for a transactional id. */
+    public static String deadLetters(String group) {
+        return "/group/dead-letters?id=" + encode(group);
+    }
+
     public static String transaction(String id) {
         return "/transaction?id=" + encode(id);
     }

@@ -1,8 +1,8 @@
 package io.flotilla.client.explain.group;
 
 import io.flotilla.client.TopicPartition;
-import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.queues.Backlog;
+import io.flotilla.client.queues.QueueStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ record Conditions(
         List<OpenTransaction> transactions,
         List<Throttle> throttles,
         Map<String, Long> retentionMs,
-        List<BlockedQueue> blocked,
+        QueueStatus queue,
         Backlog backlog,
         Losses losses,
         List<String> notes) {

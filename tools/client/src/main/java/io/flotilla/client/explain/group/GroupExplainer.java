@@ -4,7 +4,6 @@ import static io.flotilla.client.explain.group.CauseBuilder.records;
 import static io.flotilla.client.explain.group.CauseBuilder.time;
 
 import io.flotilla.client.TopicPartition;
-import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.explain.group.Conditions.OpenTransaction;
 import io.flotilla.client.explain.group.Conditions.Throttle;
 import io.flotilla.client.explain.group.GroupExplanation.Cause;
@@ -64,6 +63,11 @@ final class GroupExplainer {
         causes.addAll(losses);
         if (!losses.isEmpty() && outlook.equals(Outlook.KEEPS_UP)) {
             outlook = Outlook.of("has lost records");
+        }
+        Optional<Cause> letters = QueueCauses.deadLetters(group.id(), conditions.queue());
+        letters.ifPresent(causes::add);
+        if (letters.isPresent() && outlook.equals(Outlook.KEEPS_UP)) {
+            outlook = Outlook.of("has dead letters");
         }
         causes.sort(Comparator.comparing(Cause::kind));
         notes.addAll(group.lagNotes());
@@ -226,7 +230,7 @@ final class GroupExplainer {
     }
 
     private Outlook reading(List<Track> tracks) {
-        conditions.blocked().stream().findFirst().map(this::blocked).ifPresent(causes::add);
+        QueueCauses.blocked(group.id(), conditions.queue()).ifPresent(causes::add);
         List<Track> readable = tracks.stream().filter(this::hasReadyRecords).toList();
         if (readable.stream().allMatch(Track::keepsUp) && !mayWaitUnmeasured()) {
             return caughtUp();
@@ -339,14 +343,6 @@ final class GroupExplainer {
                         + " every 5 minutes (metadata.max.age.ms). Wait for that, or restart the members."
                         + " If the partition is older, their assignor leaves it out."
                 : "The coordinator hands it out with a member's next heartbeat, once its last owner has given it up.";
-    }
-
-    private Cause blocked(BlockedQueue queue) {
-        return new CauseBuilder(Kind.STUCK)
-                .say(queue.partition() + " is blocked: " + queue.cause() + ".")
-                .step("See its dead-letter topic", "group describe", group.id(), "--settings")
-                .partition(queue.partition())
-                .build();
     }
 
     private static Cause throttled(Throttle throttle) {

@@ -28,11 +28,12 @@ public record GroupExplanation(
         THROTTLED,
         STUCK,
         SKEWED,
-        SLOW
+        SLOW,
+        DEAD_LETTERS
     }
 
     /**
-     * One reason why the group is behind, or lacks records.
+     * One reason why the group is behind, lacks records, or has failed jobs.
      *
      * @param text the evidence, in a few sentences
      * @param steps what to do next

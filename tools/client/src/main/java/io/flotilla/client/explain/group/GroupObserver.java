@@ -3,7 +3,6 @@ package io.flotilla.client.explain.group;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.TopicPartition;
-import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.Transactions;
 import io.flotilla.client.connection.KafkaClient;
@@ -16,6 +15,9 @@ import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.queues.Backlog;
+import io.flotilla.client.queues.DeadLetterCount;
+import io.flotilla.client.queues.QueueReport;
+import io.flotilla.client.queues.QueueStatus;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -63,28 +66,33 @@ public final class GroupObserver {
      */
     public Result watch(Group first, Runnable waiting) {
         Losses losses = Losses.read(client, first);
-        Result result = observe(Samples.NONE, first, losses);
+        boolean shared = first.type() == GroupType.SHARE;
+        DeadLetterCount counted =
+                shared ? DeadLetterCount.of(client, first.id(), new Topics(client)::mayRead) : DeadLetterCount.UNKNOWN;
+        Supplier<QueueStatus> queue =
+                () -> shared ? QueueStatus.of(first.id(), QueueReport.read(client), counted) : QueueStatus.NONE;
+        Result result = observe(Samples.NONE, first, losses, queue.get());
         if (!result.explanation().isFinal()) {
             waiting.run();
         }
         while (!result.explanation().isFinal() && !result.samples().isComplete()) {
             KafkaClient.pause(
                     Math.min(INTERVAL_MS, Samples.WINDOW_MS - result.samples().spanMs()));
-            result = observe(result.samples(), new Groups(client).describe(first.id()), losses);
+            result = observe(result.samples(), new Groups(client).describe(first.id()), losses, queue.get());
         }
         return result;
     }
 
     /** Adds a description that the caller has just fetched to earlier samples, and explains them without waiting. */
-    public Result observe(Samples earlier, Group group, Losses losses) {
+    public Result observe(Samples earlier, Group group, Losses losses, QueueStatus queue) {
         long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         Samples samples = earlier.plus(
                 new Sample(nowMs, group, GroupHistory.of(client, group.id()).orElse(null)));
-        Conditions conditions = conditions(samples, losses);
+        Conditions conditions = conditions(samples, losses, queue);
         return new Result(samples, GroupExplainer.explain(samples, conditions), conditions.backlog());
     }
 
-    private Conditions conditions(Samples samples, Losses losses) {
+    private Conditions conditions(Samples samples, Losses losses, QueueStatus queue) {
         notes.clear();
         Group group = samples.last().group();
         boolean shared = group.type() == GroupType.SHARE;
@@ -106,7 +114,7 @@ public final class GroupObserver {
                 samples.isComplete() ? transactions(samples, behind) : List.of(),
                 group.members().isEmpty() ? List.of() : throttles(group, topics),
                 retentionMs(topics),
-                shared ? BlockedQueue.of(client, group.id()) : List.of(),
+                queue,
                 shared ? Backlog.of(client, group.id()) : Backlog.UNKNOWN,
                 losses,
                 List.copyOf(notes));

@@ -192,7 +192,12 @@ class GroupExplainerTest {
                         Kind.SLOW,
                         "it has 1 for 2 partitions",
                         scene().flowing("a", 0, 50, 9_000, 600, 1, 0).still("a", 9_000, 600, -600)),
-                finds(Kind.SLOW, "More consumers can help", share(9_000)));
+                finds(Kind.SLOW, "More consumers can help", share(9_000)),
+                finds(Kind.DEAD_LETTERS, "20 jobs failed", share(0).with(scene -> scene.deadLetters = 20)),
+                finds(Kind.DEAD_LETTERS, "share.dead.letters.keep", share(0).with(scene -> {
+                    scene.deadLetters = 20;
+                    scene.rejected = 20;
+                })));
     }
 
     @TestFactory

@@ -9,6 +9,7 @@ import io.flotilla.client.groups.GroupHistory;
 import io.flotilla.client.groups.GroupHistory.Rebalance;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.queues.Backlog;
+import io.flotilla.client.queues.QueueStatus;
 import io.flotilla.wire.message.RebalanceCause;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +34,8 @@ final class Scene {
     long commitInterval = 1;
     long earlierRebalances;
     boolean olderRelease;
+    long deadLetters;
+    long rejected;
     boolean paused;
     boolean uncommitted;
     Backlog backlog = Backlog.UNKNOWN;
@@ -106,7 +109,7 @@ final class Scene {
                         transactions,
                         throttles,
                         retentionMs,
-                        blocked,
+                        new QueueStatus(blocked, deadLetters, rejected, false),
                         backlog,
                         Losses.FROM_OFFSETS,
                         List.of()));
