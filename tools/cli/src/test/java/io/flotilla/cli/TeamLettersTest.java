@@ -168,6 +168,25 @@ class TeamLettersTest {
     }
 
     @Test
+    void theConsoleReachesTheLettersOfAGroupWhoseIdDoesNotFitTheirTopicsName() throws Exception {
+        String group = name + "g".repeat(240);
+        succeeds(team, "group alter " + group + " -c share.delivery.count.limit=2");
+        succeeds(team, "group seek " + group + " --create share --topic @ --to-start");
+        succeeds(team, "produce @");
+        Worker.answer(cluster.clientProperties(team), group, name, 6, job -> AcknowledgeType.RELEASE);
+        Await.until(
+                "the list counts them", () -> succeeds(team, "group list").matches("(?s).*" + group + " [^\n]* 3\n.*"));
+
+        ConsoleFixture.Visitor browser = cluster.logIn(team);
+        String link = browser.get("/dead-letters")
+                .body()
+                .replaceFirst("(?s).*href=\"(/group/dead-letters\\?id=" + name + "[^\"]*)\".*", "$1");
+
+        assertThat(link).doesNotContain(group);
+        assertThat(browser.get(link).headers().firstValue("location")).hasValue("/group/dead-letters?id=" + group);
+    }
+
+    @Test
     void theConsoleDiscardsOnlyTheLettersThatItPreviewed() throws Exception {
         failThreeJobs();
         ConsoleFixture.Visitor browser = cluster.logIn(team);

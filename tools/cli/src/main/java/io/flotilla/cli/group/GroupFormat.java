@@ -44,7 +44,7 @@ record GroupFormat(
                         group,
                         QueueReport.read(client).blocked(id),
                         Backlog.of(client, id),
-                        DeadLetterCount.of(client, id, topic -> true),
+                        DeadLetterCount.of(client, id),
                         losses,
                         pause,
                         history)

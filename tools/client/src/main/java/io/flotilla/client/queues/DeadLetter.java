@@ -55,6 +55,11 @@ public record DeadLetter(
                         copiesHeaders(record)));
     }
 
+    /** Returns the id of a letter's group; empty for another record. */
+    static String groupOf(Record letter) {
+        return header(letter, DeadLetterHeaders.GROUP);
+    }
+
     private static Optional<Origin> origin(Record record) {
         try {
             String topic = header(record, DeadLetterHeaders.TOPIC);

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +22,25 @@ public record DeadLetterCount(@Nullable Map<TopicPartition, Long> byOrigin, bool
 
     private static final Duration READ_TIME = Duration.ofSeconds(1);
 
-    /** Counts the letters, unless {@code mayRead} rules out one of their topics. */
-    public static DeadLetterCount of(KafkaClient client, String group, Predicate<String> mayRead) {
+    /** Counts the letters in all of the group's dead-letter topics that the user may describe. */
+    public static DeadLetterCount of(KafkaClient client, String group) {
+        return briefly(client, () -> count(client, visibleQueue(client, group)));
+    }
+
+    /** Counts only the letters in the topic that the group names, unless {@code mayRead} rules it out. A {@link QueueReport} has the others. */
+    public static DeadLetterCount inNamedTopic(KafkaClient client, String group, Predicate<String> mayRead) {
+        return briefly(client, () -> {
+            DeadLetterQueue queue = DeadLetterQueue.named(client, group);
+            return queue.topics().stream().allMatch(mayRead) ? count(client, queue) : UNKNOWN;
+        });
+    }
+
+    private static DeadLetterCount briefly(KafkaClient client, Supplier<DeadLetterCount> counting) {
         int timeoutMs = client.timeoutMs();
         // A description must not wait for a broker that is down.
         client.setTimeoutMs(Math.min(timeoutMs, 2 * READ_TIME.toMillis()));
         try {
-            DeadLetterQueue queue = visibleQueue(client, group);
-            return queue.topics().stream().allMatch(mayRead) ? count(client, queue) : UNKNOWN;
+            return counting.get();
         } catch (ClientException e) {
             return UNKNOWN;
         } finally {

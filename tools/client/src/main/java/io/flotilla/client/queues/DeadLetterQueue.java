@@ -1,17 +1,22 @@
 package io.flotilla.client.queues;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
+import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.ShareOffsets;
+import io.flotilla.client.records.Fetcher;
+import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.acl.Right;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RedriveGroups;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,14 +41,24 @@ public record DeadLetterQueue(String group, List<String> topics, boolean readsCo
         return queue;
     }
 
-    /** Reads the group's settings, and looks for its topics. Leaves out a named topic that does not exist yet. */
+    /** Reads the group's settings, and looks for its topics. */
     static DeadLetterQueue read(KafkaClient client, String group) {
-        Map<String, String> settings = new Configs(client).values(Configs.Resource.GROUP, group);
-        Stream<String> named =
-                Stream.ofNullable(settings.get(TOPIC)).filter(topic -> !topic.isEmpty() && exists(client, topic));
+        DeadLetterQueue named = named(client, group);
         return new DeadLetterQueue(
                 group,
-                Stream.concat(builtInTopics(client, group).stream(), named).toList(),
+                Stream.concat(builtInTopics(client, group).stream(), named.topics.stream())
+                        .toList(),
+                named.readsCommitted);
+    }
+
+    /** Returns the queue with only the topic that the group names, if that exists. */
+    static DeadLetterQueue named(KafkaClient client, String group) {
+        Map<String, String> settings = new Configs(client).values(Configs.Resource.GROUP, group);
+        return new DeadLetterQueue(
+                group,
+                Stream.ofNullable(settings.get(TOPIC))
+                        .filter(topic -> !topic.isEmpty() && exists(client, topic))
+                        .toList(),
                 "read_committed".equalsIgnoreCase(settings.get("share.isolation.level")));
     }
 
@@ -64,6 +79,26 @@ public record DeadLetterQueue(String group, List<String> topics, boolean readsCo
                                 .filter(topic -> topic.isOf(group))
                                 .isPresent())
                         .toList();
+    }
+
+    /** Returns the id that a built-in topic's name abbreviates to this short form. Only its letters have the whole id. */
+    public static Optional<String> idBehind(KafkaClient client, String shortForm) {
+        List<String> topics = new Topics(client)
+                .list().stream()
+                        .map(MetadataResponse.Topic::name)
+                        .filter(name -> BuiltInDeadLetterTopic.parse(name)
+                                .filter(topic -> topic.group().equals(shortForm) && !topic.isOf(shortForm))
+                                .isPresent())
+                        .toList();
+        Fetcher fetcher = new Fetcher(client, topics, Isolation.READ_UNCOMMITTED);
+        List<TopicPartition> partitions = fetcher.directory().partitions();
+        fetcher.assign(new Offsets(client).at(partitions, new Position.Start()));
+        fetcher.stopAt(new Offsets(client).at(partitions, new Position.End()));
+        List<String> ids = new ArrayList<>();
+        while (ids.isEmpty() && !fetcher.isDone()) {
+            fetcher.pollNearest((partition, letter) -> !ids.add(DeadLetter.groupOf(letter)), warning -> {});
+        }
+        return ids.stream().findFirst();
     }
 
     /** Returns the group's stored start offsets, or nothing if the user may not describe the group. */

@@ -15,15 +15,13 @@ import java.util.Objects;
 public record QueueStatus(List<BlockedQueue> blocked, long letters, long rejected, boolean isLowerBound) {
     public static final QueueStatus NONE = new QueueStatus(List.of(), 0, 0, false);
 
-    /** Combines the brokers' report with a count that includes a named topic's letters. */
-    public static QueueStatus of(String group, QueueReport report, DeadLetterCount counted) {
+    /** Combines the brokers' report with the count of a named topic's letters. */
+    public static QueueStatus of(String group, QueueReport report, DeadLetterCount named) {
         List<KeptJobs> kept = report.kept(group);
-        long reported = KeptJobs.total(kept);
-        long read = Objects.requireNonNullElse(counted.total(), 0L);
         return new QueueStatus(
                 report.blocked(group),
-                Math.max(reported, read),
+                KeptJobs.total(kept) + Objects.requireNonNullElse(named.total(), 0L),
                 KeptJobs.total(kept.stream().filter(KeptJobs::rejected).toList()),
-                counted.isLowerBound() && read > reported);
+                named.isLowerBound());
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.client.topics;
 
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,11 +31,18 @@ public final class TopicDirectory {
         }
     }
 
-    /** Looks up the named topics, and waits until all their partitions have leaders. */
+    /** Looks up the named topics together, and waits until all their partitions have leaders. */
     public static TopicDirectory of(KafkaClient client, Collection<String> topics) {
-        return new TopicDirectory(topics.stream()
-                .distinct()
-                .map(name -> client.topic(name, false))
+        List<String> names = topics.stream().distinct().toList();
+        Map<String, MetadataResponse.Topic> ready = new HashMap<>();
+        if (names.size() > 1) {
+            client.retrying(() -> client.metadata(names, false)).topics().stream()
+                    .filter(topic -> topic.errorCode() == ErrorCode.NONE.code()
+                            && topic.partitions().stream().allMatch(partition -> partition.leaderId() >= 0))
+                    .forEach(topic -> ready.put(topic.name(), topic));
+        }
+        return new TopicDirectory(names.stream()
+                .map(name -> ready.computeIfAbsent(name, waiting -> client.topic(name, false)))
                 .toList());
     }
 

@@ -134,6 +134,13 @@ public final class DeadLettersPage {
     }
 
     private Response show(Visit visit) {
+        // The list of all letters knows only the short form of a long id.
+        Optional<String> longId = visit.text("id").contains("~")
+                ? DeadLetterQueue.idBehind(visit.client(), visit.text("id"))
+                : Optional.empty();
+        if (longId.isPresent()) {
+            return Response.redirect(Links.deadLetters(longId.get()));
+        }
         Group group = group(visit);
         Attempt<Result> preview =
                 visit.text("preview").isEmpty() ? null : Attempt.of(() -> redrive(visit, true, READ_TIME));

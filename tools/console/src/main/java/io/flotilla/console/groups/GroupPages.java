@@ -55,7 +55,7 @@ public final class GroupPages {
             return verdict.backlog();
         }
 
-        /** Writes how many letters the group has. The brokers count those that the user may not read, too. */
+        /** Writes how many letters the group has. Without any in built-in topics, that depends on whether the user may count a named topic's. */
         public String letters() {
             QueueStatus queue = verdict.queue();
             return queue.letters() == 0
@@ -170,7 +170,7 @@ public final class GroupPages {
                         "dead letters of " + id,
                         DeadLetterCount.class,
                         DEAD_LETTERS_MAX_AGE,
-                        () -> DeadLetterCount.of(
+                        () -> DeadLetterCount.inNamedTopic(
                                 visit.client(), id, topic -> visit.may().onListedTopic(Operation.READ, topic)));
     }
 

@@ -67,8 +67,9 @@ public final class GroupObserver {
     public Result watch(Group first, Runnable waiting) {
         Losses losses = Losses.read(client, first);
         boolean shared = first.type() == GroupType.SHARE;
-        DeadLetterCount counted =
-                shared ? DeadLetterCount.of(client, first.id(), new Topics(client)::mayRead) : DeadLetterCount.UNKNOWN;
+        DeadLetterCount counted = shared
+                ? DeadLetterCount.inNamedTopic(client, first.id(), new Topics(client)::mayRead)
+                : DeadLetterCount.UNKNOWN;
         Supplier<QueueStatus> queue =
                 () -> shared ? QueueStatus.of(first.id(), QueueReport.read(client), counted) : QueueStatus.NONE;
         Result result = observe(Samples.NONE, first, losses, queue.get());
