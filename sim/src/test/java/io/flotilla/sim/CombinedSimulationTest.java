@@ -77,14 +77,11 @@ class CombinedSimulationTest {
         Set<Step> steps = EnumSet.complementOf(
                 EnumSet.of(Step.FAULTS, Step.ADMIN_PAUSES, Step.CRASH_AT_GROWTH, Step.STOPPED_GROUPS, Step.LONG_REST));
         switch (goal) {
-            case Reached.RESUMED_AFTER_ADMIN_PAUSE, Excuse.ADMIN_PAUSE ->
+            case Reached.RESUMED_AFTER_ADMIN_PAUSE, Reached.REFUSED_PAUSE ->
                 steps = EnumSet.of(Step.ADMIN_PAUSES, Step.GROWTH, Step.STOPPED_GROUPS);
             case Reached.SAVED_LETTERS, Excuse.LETTER_OUTLIVES_TRIM -> steps = EnumSet.of(Step.TRIMS);
             case Reached.SKIPPED_REPEATED_LETTER, Excuse.REDRIVEN_TWICE ->
                 steps = EnumSet.of(Step.CRASH_AFTER_LETTER, Step.INTERRUPTED_REDRIVES);
-            case Excuse.LATE_START -> steps = EnumSet.of(Step.GROWTH, Step.CRASH_AT_GROWTH);
-            case Excuse.GROWTH_FILLS_POOL -> steps = EnumSet.of(Step.GROWTH, Step.STOPPED_GROUPS);
-            case Excuse.REREAD_AFTER_PAUSE -> steps = EnumSet.of(Step.PAUSES, Step.CLIENT_RESTARTS);
             default -> {}
         }
         return new CombinedPlan(

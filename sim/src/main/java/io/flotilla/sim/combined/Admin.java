@@ -13,16 +13,22 @@ import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteRecordsResponse;
+import io.flotilla.wire.message.DescribeGroupPauseRequest;
+import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetCommitResponse;
+import io.flotilla.wire.message.OffsetFetchRequest;
+import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 
-/** Sends an operator's requests, and retries each until it succeeds. A refusal fails the run. Callbacks run on its client's loop. */
+/** Sends an operator's requests, and retries each until it succeeds. An unexpected refusal fails the run. Callbacks run on its client's loop. */
 final class Admin {
     private static final byte READ_UNCOMMITTED = 0;
     private static final int TIMEOUT_MS = 2_500;
@@ -96,8 +102,86 @@ final class Admin {
                 done);
     }
 
+    /** Changes settings, unless a broker's policy forbids that. */
+    void configureUnlessRefused(IncrementalAlterConfigsRequest request, Runnable done, Runnable refused) {
+        client.call(directory.anyBroker(), request, IncrementalAlterConfigsResponse.class, TIMEOUT_MS, response -> {
+            ErrorCode error = response == null
+                    ? ErrorCode.REQUEST_TIMED_OUT
+                    : ErrorCode.of(response.responses().getFirst().errorCode());
+            if (error == ErrorCode.POLICY_VIOLATION) {
+                refused.run();
+            } else {
+                proceed(request, error, done, () -> configureUnlessRefused(request, done, refused));
+            }
+        });
+    }
+
+    void describePause(String group, Consumer<DescribeGroupPauseResponse> found) {
+        ask(
+                group,
+                new DescribeGroupPauseRequest(group),
+                0,
+                DescribeGroupPauseResponse.class,
+                DescribeGroupPauseResponse::errorCode,
+                found);
+    }
+
+    /** Waits until no member of a group reads, or its pause has ended. */
+    void awaitPause(String group, Runnable done) {
+        describePause(group, status -> {
+            if (status.paused() && !status.busyMembers().isEmpty()) {
+                client.after(RETRY_MS, () -> awaitPause(group, done));
+            } else {
+                done.run();
+            }
+        });
+    }
+
+    /** Finds a partition's offset in the listing of a group's offsets, as tools do; -1 if it has none. */
+    void findListedOffset(String group, Partition partition, LongConsumer found) {
+        var all = OffsetFetchRequest.Group.builder().groupId(group).topics(null);
+        ask(
+                group,
+                OffsetFetchRequest.builder().groups(List.of(all.build())).build(),
+                PlainRequests.OFFSET_FETCH_VERSION,
+                OffsetFetchResponse.class,
+                response -> response.groups().getFirst().errorCode(),
+                response -> found.accept(response.groups().getFirst().topics().stream()
+                        .filter(topic -> topic.name().equals(partition.topic()))
+                        .flatMap(topic -> topic.partitions().stream())
+                        .filter(each -> each.partitionIndex() == partition.number())
+                        .mapToLong(OffsetFetchResponse.GroupPartition::committedOffset)
+                        .findFirst()
+                        .orElse(-1)));
+    }
+
+    private <R extends ApiMessage> void ask(
+            String group, ApiMessage request, int version, Class<R> type, ToIntFunction<R> errorOf, Consumer<R> found) {
+        coordinator(group).call(request, version, type, errorOf, answer -> {
+            if (answer.error() == ErrorCode.NONE) {
+                found.accept(answer.response());
+            } else {
+                fail(request, answer.error());
+            }
+        });
+    }
+
+    private CoordinatorCalls coordinator(String group) {
+        return new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, group);
+    }
+
     /** Commits offsets for a group of which it is no member. */
     void commit(String group, String memberId, Map<Partition, Long> offsets, Runnable done) {
+        commit(group, memberId, offsets, done, () -> client.world().fail(group + " has members", null));
+    }
+
+    /** Sets a group's offsets, unless a member may read. */
+    void seek(String group, Map<Partition, Long> offsets, Runnable done, Runnable hasMembers) {
+        commit(group, "", offsets, done, hasMembers);
+    }
+
+    private void commit(
+            String group, String memberId, Map<Partition, Long> offsets, Runnable done, Runnable hasMembers) {
         var request = OffsetCommitRequest.builder()
                 .groupId(group)
                 .memberId(memberId)
@@ -105,7 +189,7 @@ final class Admin {
                         .flatMap(each -> PlainRequests.commit(group, each.getKey(), each.getValue()).topics().stream())
                         .toList())
                 .build();
-        new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, group)
+        coordinator(group)
                 .call(
                         request,
                         PlainRequests.COMMIT_VERSION,
@@ -115,7 +199,13 @@ final class Admin {
                                 .filter(code -> code != ErrorCode.NONE.code())
                                 .findFirst()
                                 .orElse(ErrorCode.NONE.code()),
-                        answer -> proceed(request, answer.error(), done, () -> commit(group, memberId, offsets, done)));
+                        answer -> {
+                            switch (answer.error()) {
+                                case NONE -> done.run();
+                                case UNKNOWN_MEMBER_ID -> hasMembers.run();
+                                default -> fail(request, answer.error());
+                            }
+                        });
     }
 
     void findEnds(Partition partition, OffsetQuery.Ends found) {
@@ -164,7 +254,11 @@ final class Admin {
         } else if (error.isRetriable()) {
             client.after(RETRY_MS, retry);
         } else {
-            client.world().fail(client.name() + " gets " + error + " for " + request, null);
+            fail(request, error);
         }
+    }
+
+    private void fail(ApiMessage request, ErrorCode error) {
+        client.world().fail(client.name() + " gets " + error + " for " + request, null);
     }
 }

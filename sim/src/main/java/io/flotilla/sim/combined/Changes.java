@@ -2,7 +2,6 @@ package io.flotilla.sim.combined;
 
 import io.flotilla.check.Partition;
 import io.flotilla.sim.combined.CombinedPlan.Step;
-import io.flotilla.sim.combined.GroupAudit.Pause;
 import io.flotilla.sim.ledger.Ledger;
 import io.flotilla.sim.workloads.ConfigRequests;
 import java.util.ArrayList;
@@ -15,9 +14,7 @@ import java.util.stream.Stream;
 
 /** The operator's changes to topics, groups and applications. Each starts at a random moment, so they overlap each other and the faults. */
 final class Changes {
-    /** How many partitions the events gain. */
-    static final int ADDED_EVENTS = 2;
-
+    private static final int ADDED_EVENTS = 2;
     private static final int MIN_PAUSE_MS = 800;
     private static final int MAX_PAUSE_MS = 2_500;
     private static final int MAX_DOWNTIME_MS = 2_000;
@@ -57,8 +54,8 @@ final class Changes {
         if (plan.has(Step.NEW_TOPICS)) {
             Stream.of(Shop.NEW_EVENTS, Shop.NEW_TASKS).forEach(this::create);
         }
-        for (int i = 0; plan.has(Step.TRIMS) && i < TRIMS; i++) {
-            Stream.of(Shop.EVENTS, Shop.TASKS).forEach(this::trim);
+        if (plan.has(Step.TRIMS)) {
+            Stream.of(Shop.EVENTS, Shop.TASKS).forEach(topic -> trim(topic, TRIMS));
         }
         if (plan.has(Step.LATE_STORE)) {
             Stream.concat(Ledger.PARTITIONS.stream().map(Partition::topic), Stream.of(Shop.EVENTS, Shop.TASKS))
@@ -87,7 +84,11 @@ final class Changes {
     void resumeAll() {
         Stream.concat(shop.groups().stream().map(ShopGroup::name), Stream.of(Shop.QUEUE, Ledger.QUEUE))
                 .forEach(group -> run(
-                        "resuming " + group, 0, (admin, done) -> new PauseCommand(admin, group, 0).set(false, done)));
+                        "resuming " + group,
+                        0,
+                        (admin, done) -> admin.configure(
+                                PauseCommand.setting(group, false),
+                                () -> admin.configure(TrimCommand.lease(group, 0), done))));
     }
 
     private void growEvents(Admin admin, Runnable done) {
@@ -95,24 +96,11 @@ final class Changes {
             grow(admin, Shop.EVENTS, ADDED_EVENTS, done);
             return;
         }
-        ShopGroup group = shop.group(Commits.NEVER);
-        PauseCommand pause = new PauseCommand(admin, group.name(), 0);
-        Runnable crashAndGrow = () -> {
+        PauseCommand pause = new PauseCommand(stage, admin, shop.group(Commits.NEVER));
+        pause.start(() -> {
             stage.after(0, () -> outages.crashLeader(Shop.OFFSETS));
-            grow(
-                    admin,
-                    Shop.EVENTS,
-                    ADDED_EVENTS,
-                    () -> admin.client()
-                            .after(
-                                    MIN_PAUSE_MS,
-                                    () -> pause.set(false, () -> {
-                                        group.audit().pausing(null);
-                                        done.run();
-                                    })));
-        };
-        group.audit().pausing(Pause.ADMIN_API);
-        pause.set(true, () -> admin.client().after(MIN_PAUSE_MS, crashAndGrow));
+            grow(admin, Shop.EVENTS, ADDED_EVENTS, () -> admin.client().after(MIN_PAUSE_MS, () -> pause.resume(done)));
+        });
     }
 
     private void grow(Admin admin, String topic, int added, Runnable done) {
@@ -129,19 +117,40 @@ final class Changes {
         });
     }
 
-    /** Sends DeleteRecords, and moves no group. Most trims keep only the newest records, so that they pass a group that lags. */
-    private void trim(String topic) {
+    /**
+     * Trims a topic some times, one after the other. Most trims keep only the newest records, so that they pass a group that lags. Some
+     * move no group, like those of Kafka's tools.
+     */
+    private void trim(String topic, int times) {
         Partition partition = Shop.firstPartitions(topic).get(random.nextInt(4) == 0 ? 1 : 0);
-        schedule(
+        boolean movesGroups = !Shop.hasJobs(partition) && random.nextInt(4) > 0;
+        run(
                 "a trim of " + partition,
-                (admin, done) -> admin.findEnds(partition, (start, end) -> {
-                    long below = Math.max(start, end - 1 - random.nextInt(3));
-                    shop.trimming(partition, below);
-                    admin.trim(partition, below, () -> {
-                        shop.trimmed(partition, below);
-                        done.run();
-                    });
+                random.nextInt(periodMs / TRIMS),
+                (admin, done) -> trim(admin, partition, movesGroups, () -> {
+                    if (times > 1) {
+                        trim(topic, times - 1);
+                    }
+                    done.run();
                 }));
+    }
+
+    private void trim(Admin admin, Partition partition, boolean movesGroups, Runnable done) {
+        admin.findEnds(partition, (start, end) -> {
+            long below = Math.max(start, end - 1 - random.nextInt(3));
+            Runnable delete = () -> {
+                shop.trimming(partition, below);
+                admin.trim(partition, below, () -> {
+                    shop.trimmed(partition, below);
+                    done.run();
+                });
+            };
+            if (movesGroups && below > start) {
+                new TrimCommand(stage, admin, partition, below).moveGroups(shop.groups(), delete);
+            } else {
+                delete.run();
+            }
+        });
     }
 
     private void save(String topic) {
@@ -156,25 +165,28 @@ final class Changes {
     private void pause(ShopGroup group) {
         boolean byCommand = plan.has(Step.PAUSES) && (!plan.has(Step.ADMIN_PAUSES) || random.nextBoolean());
         schedule("the pause of " + group.name(), (admin, done) -> {
-            List<Partition> existing = Stream.of(Shop.EVENTS, Shop.NEW_EVENTS)
-                    .flatMap(topic -> stage.oracle().partitions(topic).stream())
-                    .toList();
-            pauseOf(admin, group.name())
-                    .run(byCommand ? Pause.COMMAND : Pause.ADMIN_API, group.audit(), existing, done);
+            PauseCommand pause = new PauseCommand(stage, admin, group);
+            Runnable resumeLater = () -> afterPause(admin, () -> pause.resume(done));
+            if (byCommand) {
+                pause.start(resumeLater);
+            } else {
+                pause.startBySetting(resumeLater, done);
+            }
         });
     }
 
     private void pauseQueue(String queue) {
-        schedule(
-                "the pause of " + queue,
-                (admin, done) -> pauseOf(admin, queue).run(() -> {
-                    stage.findings().reach(Reached.PAUSED_QUEUE);
-                    done.run();
-                }));
+        schedule("the pause of " + queue, (admin, done) -> {
+            Runnable resume = () -> admin.configure(PauseCommand.setting(queue, false), () -> {
+                stage.findings().reach(Reached.PAUSED_QUEUE);
+                done.run();
+            });
+            admin.configure(PauseCommand.setting(queue, true), () -> afterPause(admin, resume));
+        });
     }
 
-    private PauseCommand pauseOf(Admin admin, String group) {
-        return new PauseCommand(admin, group, random.nextInt(MIN_PAUSE_MS, MAX_PAUSE_MS));
+    private void afterPause(Admin admin, Runnable resume) {
+        admin.client().after(random.nextInt(MIN_PAUSE_MS, MAX_PAUSE_MS), resume);
     }
 
     private void atSomeMoment(IntConsumer restart) {

@@ -30,8 +30,9 @@ public record CombinedPlan(
         NEW_TOPICS(60),
         /** As {@code flotilla group pause} does it. */
         PAUSES(50),
-        /** The setting {@code paused} alone, as with Kafka's admin API. */
+        /** The setting {@code paused} alone, as with Kafka's admin API. Brokers may refuse it. */
         ADMIN_PAUSES(50),
+        /** Most move the groups that they pass, as {@code flotilla topic trim} does. */
         TRIMS(60),
         CLIENT_RESTARTS(80),
         INTERRUPTED_REDRIVES(70),

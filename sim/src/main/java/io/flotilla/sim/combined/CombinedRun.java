@@ -66,7 +66,6 @@ public final class CombinedRun {
             StoppedGroups stopped = new StoppedGroups(stage);
             stopped.start();
             await(stopped::isSetUp, "the stopped groups cannot commit");
-            pools.expectStarts(stage.plan().has(Step.GROWTH) ? StoppedGroups.START_BYTES : 0);
         }
         shop.open();
         ledger.startProducers(target);

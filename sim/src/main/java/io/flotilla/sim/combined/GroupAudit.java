@@ -1,77 +1,93 @@
 package io.flotilla.sim.combined;
 
 import io.flotilla.check.Partition;
-import io.flotilla.sim.world.Excuse;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a group with {@code auto.offset.reset=latest} gets each record that it should. Each offset of its partitions is a record.
+ * Checks that a group with {@code auto.offset.reset=latest} gets each record that the manual promises. Each offset of its partitions is a
+ * record.
  *
- * <p>A group must start at the first record of a partition that had none when the group began to read the topic. From then on it may skip
- * only what the policy asks for: where retention has passed it, or where it returns to a partition with history before its first commit.
- * A consumer that never commits returns to the end of any partition, and gets no record twice. A pause makes nobody skip.
+ * <ul>
+ *   <li>A group starts at the first record of a partition that had none when the group began to read the topic, also if it was stopped.
+ *   <li>A group without any commit gets each start once. When it takes the partition again it may skip, but it gets no record twice.
+ *   <li>A pause makes nobody skip. The command may repeat older records once, and brokers refuse no pause of a group that has committed.
+ *   <li>If a deletion passes a group, it may skip the kept records too, unless it has committed and the deletion is the trim command's.
+ * </ul>
  */
 final class GroupAudit {
     /** How the operator pauses the group. */
     enum Pause {
-        /** The command, which first commits the start of each partition without an offset. */
+        /** The command, which first sets a start in each partition without an offset. */
         COMMAND,
         ADMIN_API
+    }
+
+    /** What the consumer does with a partition. */
+    private enum Hold {
+        NONE,
+        FINDING_START,
+        READING
     }
 
     private static final class Track {
         final PartitionKind kind;
         final BitSet read = new BitSet();
+        Hold hold = Hold.NONE;
 
-        /** The group has read the records below this offset, or need not. It is -1 before the first start. */
-        long next = -1;
+        /** The group has read the records below this offset, or need not. */
+        long next;
 
-        /** The consumer's position, or -1 while it does not read the partition. */
-        long position = -1;
+        /** The consumer's position while it reads. */
+        long position;
 
-        long trimmedBelow;
-        boolean owedFromStart;
-        boolean committed;
+        /** The trim command is about to delete the records below this offset, so it may move the group there. */
+        long doomedBelow;
 
-        /** Whether the consumer has been a member since its last start here, or else since the partition's creation. */
-        boolean sameMember = true;
+        /** The trim command has moved the group to this offset, or found it further on. */
+        long movedTo;
 
-        /** The pause during which the consumer gave the partition up. */
+        /** Whether the group has a start for which no member has asked. */
+        boolean hasStart;
+
+        /** The same, when the consumer last took the partition. */
+        boolean hadStart;
+
+        /** Whether the requested pause has to preserve the position. One that the consumer gets meanwhile is unknown to it. */
+        boolean guarded;
+
+        /** The pause for which the consumer gave the partition up. */
         @Nullable
         Pause releasedIn;
 
-        /** Whether a pause has ever committed the partition's start. */
-        boolean pinned;
-
-        /** The command warns that the group gets older records, so the next start at the pause's offset may repeat them. */
+        /** The command warns that the group gets older records, so the next start that the coordinator gives may repeat them. */
         boolean mayRewind;
 
         boolean rewound;
+        boolean committed;
 
         Track(PartitionKind kind) {
             this.kind = kind;
+            this.hasStart = kind != PartitionKind.WITH_HISTORY;
         }
     }
 
     private final String group;
     private final Commits commits;
-    private final BooleanSupplier lateCoordinator;
     private final Findings findings;
     private final Map<Partition, Track> tracks = new TreeMap<>();
+    private boolean hasCommitted;
     private @Nullable Pause pause;
 
-    /** @param lateCoordinator whether the simulation has kept the coordinator from following the growth at once */
-    GroupAudit(String group, Commits commits, BooleanSupplier lateCoordinator, Findings findings) {
+    GroupAudit(String group, Commits commits, Findings findings) {
         this.group = group;
         this.commits = commits;
-        this.lateCoordinator = lateCoordinator;
         this.findings = findings;
     }
 
@@ -80,108 +96,126 @@ final class GroupAudit {
         tracks.put(partition, new Track(kind));
     }
 
-    /** The operator asks for a trim. */
+    /** The trim command begins to move the groups to an offset. */
+    void moving(Partition partition, long offset) {
+        track(partition).doomedBelow = Math.max(track(partition).doomedBelow, offset);
+    }
+
+    /** The trim command has moved the groups, and deletes the records below an offset. */
     void trimming(Partition partition, long below) {
-        track(partition).trimmedBelow = Math.max(track(partition).trimmedBelow, below);
+        if (hasCommitted) {
+            track(partition).movedTo = Math.max(track(partition).movedTo, below);
+        }
     }
 
-    /** The pause command commits a partition's start, unless the group has an offset there. */
-    void pinning(Partition partition) {
-        track(partition).pinned = true;
-        track(partition).mayRewind = true;
+    /** The operator begins to pause the group, which reads these partitions. */
+    void pausing(Collection<Partition> partitions) {
+        tracks.forEach((partition, track) ->
+                track.guarded = partitions.contains(partition) && track.hold != Hold.FINDING_START);
     }
 
-    /** The operator asks for a pause, or has ended it if that is null. */
-    void pausing(@Nullable Pause kind) {
+    /** The pause command may set the group's starts in these partitions now. */
+    void pinning(Collection<Partition> partitions) {
+        partitions.forEach(partition -> track(partition).mayRewind = true);
+    }
+
+    /** A broker has accepted the pause. */
+    void paused(Pause kind) {
         pause = kind;
+        for (Track track : tracks.values()) {
+            // Brokers check only the partitions that a member holds.
+            track.guarded &= kind == Pause.COMMAND || track.hold == Hold.READING;
+            if (track.hold == Hold.NONE) {
+                keepForPause(track);
+            }
+        }
+    }
+
+    /** A broker has refused the pause. */
+    void refused() {
+        if (hasCommitted) {
+            findings.object(group + " cannot be paused, although it has a position in each partition");
+        } else {
+            findings.reach(Reached.REFUSED_PAUSE);
+        }
+    }
+
+    void resumed() {
+        pause = null;
     }
 
     /** The consumer has joined as a new member, after a restart or the end of its session. */
     void joined() {
-        for (Track track : tracks.values()) {
-            track.sameMember = false;
-            track.position = -1;
-        }
+        tracks.values().forEach(track -> track.hold = Hold.NONE);
+    }
+
+    /** The consumer has taken a partition, and asks for its offset. */
+    void taken(Partition partition) {
+        Track track = track(partition);
+        track.hold = Hold.FINDING_START;
+        track.hadStart = track.hasStart;
+        track.hasStart = false;
+        track.guarded = false;
     }
 
     void released(Partition partition) {
-        Track track = track(partition);
-        if (track.position >= 0) {
-            track.position = -1;
-            // The command knows nothing of a partition that appears after its commit.
-            track.releasedIn = pause == Pause.COMMAND && !track.pinned ? null : pause;
+        track(partition).hold = Hold.NONE;
+        keepForPause(track(partition));
+    }
+
+    private void keepForPause(Track track) {
+        if (pause != null && track.guarded) {
+            track.hasStart = true;
+            track.releasedIn = pause;
         }
     }
 
     void committed(Partition partition) {
+        hasCommitted = true;
         track(partition).committed = true;
     }
 
     /**
-     * The consumer has taken a partition.
+     * The consumer has found where it starts in a partition.
      *
-     * @param stored whether the coordinator gave it the offset; if not, that is the partition's end
+     * @param given whether the coordinator gave it the offset; if not, that is the partition's end
      * @param logStart the first offset that no trim or retention has deleted
      */
-    void started(Partition partition, long offset, boolean stored, long logStart) {
+    void started(Partition partition, long offset, boolean given, long logStart) {
         Track track = track(partition);
-        boolean first = track.next < 0;
-        if (first) {
-            track.owedFromStart = isOwedFromStart(track);
-            track.next = track.owedFromStart ? 0 : offset;
+        long owed = Math.max(track.next, Math.max(logStart, track.doomedBelow));
+        if (track.releasedIn != null) {
+            findings.reach(
+                    track.releasedIn == Pause.COMMAND
+                            ? Reached.RESUMED_AFTER_PAUSE
+                            : Reached.RESUMED_AFTER_ADMIN_PAUSE);
         }
-        Pause resumed = track.sameMember ? track.releasedIn : null;
-        if (resumed != null) {
-            findings.reach(resumed == Pause.COMMAND ? Reached.RESUMED_AFTER_PAUSE : Reached.RESUMED_AFTER_ADMIN_PAUSE);
+        if (offset > owed && (given || hasPosition(track))) {
+            findings.object(skip(partition, owed, offset) + (track.releasedIn == null ? "" : " after a pause"));
+        } else if (offset > owed && !given && track.kind != PartitionKind.WITH_HISTORY) {
+            findings.reach(Reached.RESET_WITHOUT_COMMIT);
         }
-        if (offset > Math.max(track.next, logStart)) {
-            String skip = skip(partition, Math.max(track.next, logStart), offset);
-            if (stored || track.committed) {
-                findings.object(skip);
-            } else if (resumed != null) {
-                findings.objectUnless(resumed == Pause.ADMIN_API, Excuse.ADMIN_PAUSE, skip + " after a pause");
-            } else if (track.owedFromStart && (first || commits != Commits.NEVER)) {
-                skippedFirstRecords(track.kind, skip);
-            }
-        }
-        track.rewound = stored && track.mayRewind;
-        track.mayRewind &= !stored;
-        track.sameMember = true;
+        track.rewound = given && track.mayRewind;
+        track.mayRewind &= !given;
         track.releasedIn = null;
-        moveTo(track, offset);
+        track.hold = Hold.READING;
+        track.position = offset;
+        track.next = Math.max(track.next, offset);
     }
 
-    /** A stopped group has no subscription, so only its offsets can tie it to a partition. */
-    private boolean isOwedFromStart(Track track) {
-        return switch (track.kind) {
-            case WITH_HISTORY -> false;
-            case EMPTY -> true;
-            case ADDED -> track.sameMember || commits != Commits.NEVER;
-            case NEW_TOPIC -> track.sameMember;
-        };
-    }
-
-    private void skippedFirstRecords(PartitionKind kind, String skip) {
-        switch (kind) {
-            case NEW_TOPIC -> findings.excuse(Excuse.NEW_TOPIC);
-            case EMPTY -> findings.objectUnless(commits != Commits.NEVER, Excuse.QUIET_PARTITION, skip);
-            case ADDED ->
-                findings.objectUnless(
-                        commits == Commits.NEVER && lateCoordinator.getAsBoolean(), Excuse.LATE_START, skip);
-            case WITH_HISTORY -> findings.object(skip);
-        }
+    private boolean hasPosition(Track track) {
+        return track.committed || track.hadStart || (hasCommitted && track.kind != PartitionKind.WITH_HISTORY);
     }
 
     /** A broker has called the consumer's position out of range, so it continues at the partition's end. */
     void reset(Partition partition, long start, long end) {
         Track track = track(partition);
-        long from = Math.max(track.next, start);
         if (track.position >= start) {
             findings.object(group + " is told that " + partition + " lacks offset " + track.position);
-        } else if (end > from && start <= track.trimmedBelow && commits != Commits.NEVER) {
-            findings.excuse(Excuse.TRIMMED_POSITION);
         }
-        moveTo(track, end);
+        track.position = end;
+        // A member whose session has ended misses the trim's move. It must come back for the kept records.
+        track.next = Math.max(track.next, start <= track.movedTo ? start : end);
     }
 
     void read(Partition partition, long offset) {
@@ -190,23 +224,22 @@ final class GroupAudit {
             findings.object(skip(partition, track.position, offset));
         }
         if (commits == Commits.NEVER && track.read.get(Math.toIntExact(offset)) && !track.rewound) {
-            boolean added = track.kind == PartitionKind.ADDED;
-            findings.objectUnless(
-                    added || track.pinned,
-                    added ? Excuse.REREAD_ADDED : Excuse.REREAD_AFTER_PAUSE,
-                    group + " rereads offset " + offset + " of " + partition);
+            findings.object(group + " rereads offset " + offset + " of " + partition);
         }
         if (track.kind == PartitionKind.ADDED || track.kind == PartitionKind.NEW_TOPIC) {
             findings.reach(track.kind == PartitionKind.ADDED ? Reached.READ_ADDED_PARTITION : Reached.READ_NEW_TOPIC);
         }
         track.read.set(Math.toIntExact(offset));
-        moveTo(track, offset + 1);
+        track.position = offset + 1;
+        if (offset == track.next) {
+            track.next++;
+        }
     }
 
     /** Whether the consumer reads all partitions, and has committed in each one with history if it ever commits. */
     boolean hasBegun() {
         return tracks.values().stream()
-                .allMatch(track -> track.position >= 0
+                .allMatch(track -> track.hold == Hold.READING
                         && (track.committed || commits == Commits.NEVER || track.kind != PartitionKind.WITH_HISTORY));
     }
 
@@ -216,11 +249,6 @@ final class GroupAudit {
                 .filter(each -> each.getValue().next < ends.applyAsLong(each.getKey()))
                 .map(each -> group + " has read " + each.getKey() + " only up to " + each.getValue().next)
                 .toList();
-    }
-
-    private static void moveTo(Track track, long offset) {
-        track.position = offset;
-        track.next = Math.max(track.next, offset);
     }
 
     private String skip(Partition partition, long from, long to) {

@@ -21,28 +21,16 @@ final class JobAudit implements QueueWorker.Jobs {
     private record Place(Partition partition, long offset) {}
 
     private static final class Track {
-        final PartitionKind kind;
-
-        /** Whether the partition is older than the queue's first delivery from its topic. */
-        final boolean early;
-
-        long firstDelivered = Long.MAX_VALUE;
         long trimmedBelow;
         long erasedBelow;
 
         /** What was erased before the current redrive started. */
         long hiddenBelow;
-
-        Track(PartitionKind kind, boolean early) {
-            this.kind = kind;
-            this.early = early;
-        }
     }
 
     private final CombinedPlan plan;
     private final Findings findings;
     private final Map<Partition, Track> tracks = new LinkedHashMap<>();
-    private final Set<String> deliveredTopics = new HashSet<>();
     private final Map<String, Place> written = new LinkedHashMap<>();
 
     /** By their first keys. */
@@ -69,8 +57,8 @@ final class JobAudit implements QueueWorker.Jobs {
     }
 
     /** The operator asks for a partition. */
-    void creating(Partition partition, PartitionKind kind) {
-        tracks.put(partition, new Track(kind, !deliveredTopics.contains(partition.topic())));
+    void creating(Partition partition) {
+        tracks.put(partition, new Track());
     }
 
     void written(String key, Partition partition, long offset) {
@@ -113,9 +101,6 @@ final class JobAudit implements QueueWorker.Jobs {
     @Override
     public Outcome work(Delivery job) {
         Place place = new Place(job.partition(), job.offset());
-        Track track = track(job.partition());
-        track.firstDelivered = Math.min(track.firstDelivered, job.offset());
-        deliveredTopics.add(job.partition().topic());
         if (finished.contains(place)) {
             findings.object("the queue repeats the finished job " + job.key());
         }
@@ -159,17 +144,12 @@ final class JobAudit implements QueueWorker.Jobs {
     }
 
     private void judge(String key, Place place, Findings undone) {
-        Track track = track(place.partition());
         Long expiredAt = expiredAtMs.get(place);
-        boolean precedesStart = track.firstDelivered != Long.MAX_VALUE && place.offset() < track.firstDelivered;
         String dropped = "the queue has dropped job " + key + " at offset " + place.offset();
         if (expiredAt != null && plan.retention() != CombinedPlan.Retention.HELD) {
             if (expiredAt < plan.delayMs()) {
                 undone.excuse(Excuse.DELAY_OUTLASTS_JOB);
             }
-        } else if (precedesStart) {
-            Excuse excuse = track.kind == PartitionKind.NEW_TOPIC ? Excuse.NEW_JOB_TOPIC : Excuse.LATE_FIRST_FETCH;
-            undone.objectUnless(track.early, excuse, dropped);
         } else if (plan.namesLetterTopic()) {
             undone.objectUnless(JobKind.of(key) == JobKind.LARGE_POISON, Excuse.OVERSIZED_LETTER, dropped);
         } else {

@@ -2,7 +2,6 @@ package io.flotilla.sim.combined;
 
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
-import io.flotilla.sim.world.Excuse;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -14,23 +13,15 @@ final class PoolCheck {
             Pool.FETCHES, Pool.REQUESTS, Pool.PARTIAL_REQUESTS, Pool.LARGE_REQUESTS, Pool.RESPONSES, Pool.REPLICATION);
 
     private final Findings findings;
-    private long startBytes;
 
     PoolCheck(Findings findings) {
         this.findings = findings;
     }
 
-    /** The plan has a growth, for which the stopped groups' starts would take so many bytes. */
-    void expectStarts(long bytes) {
-        startBytes = bytes;
-    }
-
     void check(int broker, MemoryPool pool) {
         long used = pool.usedBytes();
         if (used < 0 || used > pool.maxBytes()) {
-            findings.objectUnless(
-                    pool.id() == Pool.GROUPS && used > 0 && used - startBytes <= pool.maxBytes(),
-                    Excuse.GROWTH_FILLS_POOL,
+            findings.object(
                     "pool %s of broker %d holds %d of %d bytes".formatted(pool.name(), broker, used, pool.maxBytes()));
         }
     }

@@ -6,9 +6,13 @@ public enum Reached {
     READ_NEW_TOPIC,
     RESUMED_AFTER_PAUSE,
     RESUMED_AFTER_ADMIN_PAUSE,
+    REFUSED_PAUSE,
+    /** A group without any commit took a partition again, and skipped to its end. */
+    RESET_WITHOUT_COMMIT,
     PAUSED_QUEUE,
     RESTARTED_CLIENT,
     TRIMMED,
+    MOVED_RUNNING_GROUP,
     EXPIRED,
     REDROVE_EXHAUSTED_JOB,
     REDROVE_REJECTED_JOB,

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -46,7 +45,6 @@ final class Shop {
     private final Redrives redrives;
     private final List<ShopGroup> groups;
     private final List<Partition> partitions = new ArrayList<>();
-    private long grownAt = Long.MAX_VALUE;
 
     Shop(Stage stage) {
         this.stage = stage;
@@ -56,10 +54,8 @@ final class Shop {
         this.writer = new ShopWriter(stage, this::written);
         this.queue = new ShopQueue(stage, jobs);
         this.redrives = new Redrives(stage, jobs);
-        BooleanSupplier lateCoordinator = () -> stage.plan().has(CombinedPlan.Step.STOPPED_GROUPS)
-                || stage.oracle().lastElection(OFFSETS) > grownAt;
         this.groups = Stream.of(Commits.values())
-                .map(commits -> new ShopGroup(stage, commits, lateCoordinator, random))
+                .map(commits -> new ShopGroup(stage, commits, random))
                 .toList();
     }
 
@@ -135,15 +131,13 @@ final class Shop {
         writer.open(partition, 0);
         if (hasJobs(partition)) {
             queue.start(partition, random.nextInt(MAX_DISCOVERY_MS));
-        } else if (kind == PartitionKind.ADDED) {
-            grownAt = Math.min(grownAt, stage.world().now());
         }
     }
 
     private void register(Partition partition, PartitionKind kind) {
         partitions.add(partition);
         if (hasJobs(partition)) {
-            jobs.creating(partition, kind);
+            jobs.creating(partition);
         } else {
             groups.forEach(group -> group.audit().creating(partition, kind));
         }
@@ -154,8 +148,6 @@ final class Shop {
         deletions.trimming(partition, below);
         if (hasJobs(partition)) {
             jobs.trimming(partition, below);
-        } else {
-            groups.forEach(group -> group.audit().trimming(partition, below));
         }
     }
 

@@ -3,7 +3,6 @@ package io.flotilla.sim.combined;
 import io.flotilla.sim.workloads.groups.SoleMember;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** A group that reads the shop's events with one process at a time, by a protocol that the seed draws. */
@@ -16,13 +15,13 @@ final class ShopGroup {
     private int processes;
     private boolean concluded;
 
-    ShopGroup(Stage stage, Commits commits, BooleanSupplier lateCoordinator, RandomGenerator random) {
+    ShopGroup(Stage stage, Commits commits, RandomGenerator random) {
         String name = "commits-" + commits.name().toLowerCase(Locale.ROOT);
         this.stage = stage;
         this.commits = commits;
         this.subscription = new SoleMember.Subscription(
                 name, List.of(Shop.EVENTS, Shop.NEW_EVENTS), Shop.firstPartitions(Shop.EVENTS), random.nextBoolean());
-        this.audit = new GroupAudit(name, commits, lateCoordinator, stage.findings());
+        this.audit = new GroupAudit(name, commits, stage.findings());
         this.process = newProcess();
     }
 

@@ -1,6 +1,5 @@
 package io.flotilla.sim.combined;
 
-import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.check.Partition;
@@ -11,19 +10,13 @@ import java.util.stream.Stream;
 
 /**
  * Leaves the offsets of many finished groups in the events, and limits the groups' pool to what the running clients need beyond those.
- * If the pool fills up, the operator raises the limit. On the admin's loop.
+ * So a growth that stored anything for them would fill it. On the admin's loop.
  */
 final class StoppedGroups {
     private static final int GROUPS = 200;
 
-    /** What a start for each of them in each added partition takes. */
-    static final long START_BYTES = (long) GROUPS * Changes.ADDED_EVENTS * CommittedOffset.OWN_BYTES;
-
     /** For the members, offsets and share states that the run adds. */
     private static final long SPARE_BYTES = 32 << 10;
-
-    private static final long AMPLE_BYTES = 64 << 20;
-    private static final int POLL_MS = 500;
 
     private final Stage stage;
     private final Admin admin;
@@ -43,7 +36,7 @@ final class StoppedGroups {
                 admin.commit("finished-" + i, "", offsets, () -> {
                     if (++committed == GROUPS) {
                         // One broker may come to lead all coordinators.
-                        limit(pools().mapToLong(MemoryPool::usedBytes).sum() + SPARE_BYTES, this::watch);
+                        limit(pools().mapToLong(MemoryPool::usedBytes).sum() + SPARE_BYTES, () -> limited = true);
                     }
                 });
             }
@@ -52,15 +45,6 @@ final class StoppedGroups {
 
     boolean isSetUp() {
         return limited;
-    }
-
-    private void watch() {
-        limited = true;
-        if (pools().anyMatch(MemoryPool::isFull)) {
-            limit(AMPLE_BYTES, () -> {});
-        } else {
-            admin.client().after(POLL_MS, this::watch);
-        }
     }
 
     private void limit(long bytes, Runnable done) {

@@ -57,6 +57,11 @@ final class Subscriber implements GroupApplication {
     }
 
     @Override
+    public void taken(Partition partition) {
+        audit.taken(partition);
+    }
+
+    @Override
     public void start(Partition partition, long committed, PartitionReader reader, BooleanSupplier owned) {
         reader.deliverTo(records -> {
             read.add(partition);

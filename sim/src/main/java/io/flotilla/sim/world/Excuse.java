@@ -37,16 +37,6 @@ public enum Excuse {
     UNFIT_FOLLOWER(18, "A broker gets no consumers back for a while after a fault."),
 
     // Known faults of the brokers and the tools, which only the ledger's combined run meets.
-    NEW_TOPIC("A running group skips the first records of a topic that is created after it subscribed."),
-    QUIET_PARTITION("A group skips records of a partition that was empty when it began, until it commits there."),
-    LATE_START("A group without a commit skips the first records of an added partition if its coordinator is late."),
-    ADMIN_PAUSE("A pause through Kafka's admin API makes a group skip records where it has no offset."),
-    TRIMMED_POSITION("A group whose position a trim has passed skips the kept records too."),
-    REREAD_ADDED("A consumer that never commits rereads an added partition at each start."),
-    REREAD_AFTER_PAUSE("A consumer that never commits rereads its partitions at each start after a pause."),
-    GROWTH_FILLS_POOL("A growth stores offsets for stopped groups beyond the limit of their pool."),
-    NEW_JOB_TOPIC("A queue skips the first jobs of a topic that is created after its workers subscribed."),
-    LATE_FIRST_FETCH("A queue skips the jobs that precede its first fetch from a partition."),
     REJECTED_JOB("A queue that names no dead-letter topic discards a rejected job."),
     OVERSIZED_LETTER("A job whose copy does not fit the named dead-letter topic cannot be redriven."),
     DELAY_OUTLASTS_JOB("Retention deletes a job that the queue's delivery delay still withholds."),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.check.Partition;
 import io.flotilla.sim.combined.GroupAudit.Pause;
-import io.flotilla.sim.world.Excuse;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,6 @@ class GroupAuditTest {
     private static final Partition EVENTS = new Partition("events", 0);
 
     private final Findings findings = new Findings();
-    private boolean lateCoordinator;
 
     @ParameterizedTest
     @EnumSource
@@ -37,7 +36,7 @@ class GroupAuditTest {
     }
 
     @Test
-    void aStoredOffsetMayPassOnlyDeletedRecords() {
+    void aGivenOffsetMayPassOnlyDeletedRecords() {
         GroupAudit audit = reading(Commits.READ, PartitionKind.EMPTY);
         audit.started(EVENTS, 5, true, 5);
         assertFound();
@@ -45,65 +44,62 @@ class GroupAuditTest {
         assertFound("g skips offsets 5 to 6 of events-0");
     }
 
-    @Test
-    void aQuietPartitionIsExcusedOnlyUntilTheGroupCommitsThere() {
-        GroupAudit audit = reading(Commits.READ, PartitionKind.EMPTY);
-        restart(audit, 5);
-        assertExcused(Excuse.QUIET_PARTITION);
-        audit.committed(EVENTS);
-        restart(audit, 7);
-        assertThat(findings.violations()).containsExactly("g skips offsets 5 to 6 of events-0");
-    }
-
-    @Test
-    void aRunningGroupIsOwedTheFirstRecordsOfANewTopic() {
-        startAtEnd(audit(Commits.ALL, PartitionKind.NEW_TOPIC), 2);
-        assertExcused(Excuse.NEW_TOPIC);
-    }
-
-    @Test
-    void aGroupThatWasStoppedStartsANewTopicAtItsEnd() {
-        restart(audit(Commits.ALL, PartitionKind.NEW_TOPIC), 2);
-        assertFound();
-    }
-
-    @Test
-    void aGroupThatCommitsHasNoExcuseInAnAddedPartition() {
-        lateCoordinator = true;
-        restart(audit(Commits.READ, PartitionKind.ADDED), 2);
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "WITH_HISTORY")
+    void evenAStoppedGroupWithoutCommitsIsOwedTheFirstRecords(PartitionKind kind) {
+        restart(audit(Commits.NEVER, kind), 2);
         assertFound("g skips offsets 0 to 1 of events-0");
     }
 
     @Test
-    void aGroupWithoutCommitsNeedsALateCoordinatorToSkipAnAddedPartition() {
-        lateCoordinator = true;
-        startAtEnd(audit(Commits.NEVER, PartitionKind.ADDED), 2);
-        assertExcused(Excuse.LATE_START);
-        lateCoordinator = false;
-        startAtEnd(audit(Commits.NEVER, PartitionKind.ADDED), 2);
-        assertThat(findings.violations()).containsExactly("g skips offsets 0 to 1 of events-0");
+    void aCommitInAnyPartitionKeepsAllStarts() {
+        GroupAudit audit = reading(Commits.READ, PartitionKind.EMPTY);
+        restart(audit, 5);
+        assertFound();
+        Partition other = new Partition("events", 1);
+        audit.creating(other, PartitionKind.WITH_HISTORY);
+        audit.committed(other);
+        restart(audit, 7);
+        assertFound("g skips offsets 5 to 6 of events-0");
     }
 
-    @Test
-    void aPauseThroughTheAdminApiExcusesASkip() {
-        GroupAudit audit = reading(Commits.NEVER, PartitionKind.EMPTY);
-        pause(audit, Pause.ADMIN_API);
-        startAtEnd(audit, 5);
-        assertExcused(Excuse.ADMIN_PAUSE);
-    }
-
-    @Test
-    void thePauseCommandExcusesNoSkip() {
-        GroupAudit audit = reading(Commits.NEVER, PartitionKind.EMPTY);
-        audit.pinning(EVENTS);
-        pause(audit, Pause.COMMAND);
+    @ParameterizedTest
+    @EnumSource
+    void noAcceptedPauseMakesAGroupSkip(Pause kind) {
+        GroupAudit audit = reading(Commits.NEVER, PartitionKind.WITH_HISTORY);
+        audit.pausing(List.of(EVENTS));
+        audit.paused(kind);
+        audit.released(EVENTS);
+        audit.resumed();
         startAtEnd(audit, 5);
         assertFound("g skips offsets 3 to 4 of events-0 after a pause");
     }
 
     @Test
-    void aConsumerThatNeverCommitsReturnsToTheEndAndRereadsNothing() {
-        GroupAudit audit = reading(Commits.NEVER, PartitionKind.EMPTY);
+    void onlyTheCommandProtectsAPartitionThatNoMemberHolds() {
+        GroupAudit audit = reading(Commits.NEVER, PartitionKind.WITH_HISTORY);
+        pauseWhileStopped(audit, Pause.ADMIN_API);
+        restart(audit, 5);
+        assertFound();
+        pauseWhileStopped(audit, Pause.COMMAND);
+        restart(audit, 7);
+        assertFound("g skips offsets 5 to 6 of events-0 after a pause");
+    }
+
+    @Test
+    void brokersMayRefuseToPauseOnlyAGroupWithoutCommits() {
+        GroupAudit audit = reading(Commits.READ, PartitionKind.EMPTY);
+        audit.refused();
+        assertFound();
+        audit.committed(EVENTS);
+        audit.refused();
+        assertFound("g cannot be paused, although it has a position in each partition");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aConsumerThatNeverCommitsReturnsToTheEndAndRereadsNothing(PartitionKind kind) {
+        GroupAudit audit = reading(Commits.NEVER, kind);
         restart(audit, 5);
         assertFound();
         reread(audit);
@@ -113,27 +109,38 @@ class GroupAuditTest {
     @Test
     void itMayRereadOnceAfterThePauseCommand() {
         GroupAudit audit = reading(Commits.NEVER, PartitionKind.EMPTY);
-        audit.pinning(EVENTS);
+        audit.pinning(List.of(EVENTS));
         reread(audit);
         assertFound();
         reread(audit);
-        assertExcused(Excuse.REREAD_AFTER_PAUSE);
+        assertFound("g rereads offset 0 of events-0");
     }
 
     @Test
-    void itNeedsAnExcuseToRereadAnAddedPartition() {
-        reread(reading(Commits.NEVER, PartitionKind.ADDED));
-        assertExcused(Excuse.REREAD_ADDED);
-    }
-
-    @Test
-    void onlyATrimNeedsAnExcuseForTheKeptRecords() {
+    void afterTheTrimCommandAGroupOwesTheKeptRecords() {
         GroupAudit audit = reading(Commits.ALL, PartitionKind.EMPTY);
+        audit.committed(EVENTS);
         audit.reset(EVENTS, 5, 7);
-        assertFound();
+        assertThat(audit.unread(_ -> 7)).isEmpty();
+
+        audit.moving(EVENTS, 9);
         audit.trimming(EVENTS, 9);
         audit.reset(EVENTS, 9, 11);
-        assertExcused(Excuse.TRIMMED_POSITION);
+        read(audit, 11, 12);
+        assertThat(audit.unread(_ -> 12)).containsExactly("g has read events-0 only up to 9");
+        assertFound();
+        audit.started(EVENTS, 12, true, 9);
+        assertFound("g skips offsets 9 to 11 of events-0");
+    }
+
+    @Test
+    void theTrimCommandMayMoveAGroupOnlyToItsFirstKeptRecord() {
+        GroupAudit audit = reading(Commits.ALL, PartitionKind.EMPTY);
+        audit.moving(EVENTS, 5);
+        audit.started(EVENTS, 5, true, 0);
+        assertFound();
+        audit.started(EVENTS, 6, true, 0);
+        assertFound("g skips offsets 5 to 5 of events-0");
     }
 
     @Test
@@ -143,7 +150,7 @@ class GroupAuditTest {
     }
 
     private GroupAudit audit(Commits commits, PartitionKind kind) {
-        GroupAudit audit = new GroupAudit("g", commits, () -> lateCoordinator, findings);
+        GroupAudit audit = new GroupAudit("g", commits, findings);
         audit.creating(EVENTS, kind);
         return audit;
     }
@@ -157,6 +164,7 @@ class GroupAuditTest {
     }
 
     private static void startAtEnd(GroupAudit audit, long end) {
+        audit.taken(EVENTS);
         audit.started(EVENTS, end, false, 0);
     }
 
@@ -167,14 +175,16 @@ class GroupAuditTest {
 
     private static void reread(GroupAudit audit) {
         audit.joined();
+        audit.taken(EVENTS);
         audit.started(EVENTS, 0, true, 0);
         read(audit, 0, 1);
     }
 
-    private static void pause(GroupAudit audit, Pause kind) {
-        audit.pausing(kind);
+    private static void pauseWhileStopped(GroupAudit audit, Pause kind) {
         audit.released(EVENTS);
-        audit.pausing(null);
+        audit.pausing(List.of(EVENTS));
+        audit.paused(kind);
+        audit.resumed();
     }
 
     private static void read(GroupAudit audit, long from, long to) {
@@ -183,11 +193,5 @@ class GroupAuditTest {
 
     private void assertFound(String... violations) {
         assertThat(findings.violations()).containsExactly(violations);
-        assertThat(findings.excuses()).isEmpty();
-    }
-
-    private void assertExcused(Excuse excuse) {
-        assertThat(findings.violations()).isEmpty();
-        assertThat(findings.excuses()).containsExactly(excuse);
     }
 }

@@ -80,16 +80,12 @@ class JobAuditTest {
     }
 
     @Test
-    void theFirstJobsAreExcusedOnlyInAPartitionThatPrecedesTheFirstDelivery() {
+    void theFirstJobOfAPartitionIsOwedToo() {
         JobAudit audit = audit(Retention.NONE, false);
-        skipFirstJob(audit, TASKS, PartitionKind.EMPTY);
-        assertExcused(audit.undone(), Excuse.LATE_FIRST_FETCH);
-        skipFirstJob(audit, new Partition("tasks", 1), PartitionKind.ADDED);
-        assertThat(audit.undone().violations()).singleElement().asString().contains("tasks-1");
-
-        JobAudit other = audit(Retention.NONE, false);
-        skipFirstJob(other, TASKS, PartitionKind.NEW_TOPIC);
-        assertExcused(other.undone(), Excuse.NEW_JOB_TOPIC);
+        audit.creating(TASKS);
+        audit.written(PLAIN, TASKS, 0);
+        deliver(audit, FIRST, 1);
+        assertDropped(audit);
     }
 
     @Test
@@ -144,17 +140,11 @@ class JobAuditTest {
     /** Returns the audit of a queue that has done the job at offset 0, and has this one at offset 1. */
     private JobAudit withJob(String key, Retention retention, boolean named) {
         JobAudit audit = audit(retention, named);
-        audit.creating(TASKS, PartitionKind.EMPTY);
+        audit.creating(TASKS);
         audit.written(FIRST, TASKS, 0);
         audit.written(key, TASKS, 1);
         deliver(audit, FIRST, 0);
         return audit;
-    }
-
-    private static void skipFirstJob(JobAudit audit, Partition partition, PartitionKind kind) {
-        audit.creating(partition, kind);
-        audit.written(JobKind.PLAIN.key(partition.toString()), partition, 0);
-        audit.work(new Delivery(PLAIN, partition, 1, 1));
     }
 
     private static Delivery deliver(JobAudit audit, String key, long offset) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
-import io.flotilla.sim.world.Excuse;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -23,17 +22,6 @@ class PoolCheckTest {
                 .containsExactly(
                         "pool groups of broker 1 holds -1 of 100 bytes",
                         "pool groups of broker 1 holds 101 of 100 bytes");
-    }
-
-    @Test
-    void aGrowthExcusesOnlyItsStartsInTheGroupsPool() {
-        check.expectStarts(10);
-        check.check(1, pool(Pool.GROUPS, 110));
-        assertThat(findings.excuses()).containsExactly(Excuse.GROWTH_FILLS_POOL);
-        assertThat(findings.violations()).isEmpty();
-        check.check(1, pool(Pool.GROUPS, 111));
-        check.check(1, pool(Pool.PRODUCERS, 101));
-        assertThat(findings.violations()).hasSize(2);
     }
 
     @Test

@@ -75,6 +75,7 @@ final class GroupOffsets {
         }
         Owned taken = new Owned(ownership.take(client.name(), partition, epoch));
         owned.put(partition, taken);
+        application.taken(partition);
         fetch(taken, partition, reader);
     }
 
