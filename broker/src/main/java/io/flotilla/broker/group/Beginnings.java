@@ -13,11 +13,13 @@ import io.flotilla.broker.model.PartitionId;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
@@ -44,6 +46,9 @@ final class Beginnings implements MemberListener {
 
     /** For some of {@link #changed}: the metadata offset at which a member joined. */
     private final Map<String, Long> joins = new HashMap<>();
+
+    /** Those of {@link #changed} that only have a new coordinator. Their members may have yet to fetch their starts. */
+    private final Set<String> inherited = new HashSet<>();
 
     private boolean loading = true;
 
@@ -76,6 +81,7 @@ final class Beginnings implements MemberListener {
             if (facts.hasMembers(groupId)) {
                 assumeHanded(groupId);
                 membersChanged(groupId);
+                inherited.add(groupId);
             } else if (pending.isNeeded(groupId)) {
                 membersChanged(groupId);
             }
@@ -102,6 +108,7 @@ final class Beginnings implements MemberListener {
 
     @Override
     public void membersChanged(String groupId) {
+        inherited.remove(groupId);
         if (!loading && changed.add(groupId) && changed.size() == 1) {
             context.timers().schedule(this, 0, this::turn);
         }
@@ -124,7 +131,9 @@ final class Beginnings implements MemberListener {
                 records.addAll(table.putLastJoin(groupId, joined));
             }
             records.addAll(begin(groupId, lastJoin, false));
-            records.addAll(beginAgain(groupId));
+            if (!inherited.remove(groupId)) {
+                records.addAll(beginAgain(groupId));
+            }
         }
         if (!changed.isEmpty()) {
             context.timers().schedule(this, 0, this::turn);

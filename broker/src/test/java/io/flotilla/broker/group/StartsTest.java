@@ -243,6 +243,15 @@ class StartsTest {
         }
 
         @Test
+        void aFailoverAloneUsesNoStartUp() {
+            group.start("t");
+            group.logs.append("t", 1, 5);
+            group.failOver();
+
+            assertThat(group.fetch("t")).isEqualTo(BOTH_EMPTY_ONES);
+        }
+
+        @Test
         void aPartitionThatWasStillEmptyKeepsItsStart() {
             readWithoutCommit();
             group.stop();
