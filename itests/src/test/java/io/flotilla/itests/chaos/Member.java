@@ -5,6 +5,7 @@ import io.flotilla.check.Event.CommitAcknowledged;
 import io.flotilla.check.Event.CommitFetched;
 import io.flotilla.check.Event.CommitInvoked;
 import io.flotilla.check.Event.Denied;
+import io.flotilla.check.Event.JoinInvoked;
 import io.flotilla.check.Event.Note;
 import io.flotilla.check.Event.Positioned;
 import io.flotilla.check.Event.Unassigned;
@@ -47,6 +48,7 @@ final class Member implements AutoCloseable {
         this.topic = topic;
         this.bootstrap = bootstrap;
         this.history = history;
+        history.add(new JoinInvoked(group));
         this.thread = new Thread(this::run, name);
         thread.start();
     }

@@ -154,7 +154,6 @@ public final class AdminWorkload {
                 return;
             }
             client.world().note(topic + " is to have " + (known + 1) + " partitions");
-            history.add(new Event.GrowthInvoked(new Partition(topic, known)));
             CreatePartitionsRequest request = CreatePartitionsRequest.builder()
                     .topics(List.of(CreatePartitionsRequest.Topic.builder()
                             .name(topic)

@@ -1,7 +1,7 @@
 package io.flotilla.check;
 
-import io.flotilla.check.Event.GrowthInvoked;
 import io.flotilla.check.Event.Healed;
+import io.flotilla.check.Event.JoinInvoked;
 import io.flotilla.check.Event.OfPartition;
 import io.flotilla.check.Event.TopicDeleted;
 import io.flotilla.check.History.Entry;
@@ -46,13 +46,13 @@ public final class Checker {
 
     private static Iterable<Facts> arrange(List<Entry> entries) {
         Map<String, Long> deletedAt = new HashMap<>();
-        Map<Partition, Long> addedAt = new HashMap<>();
+        Map<String, Long> joinedAt = new HashMap<>();
         long healedAt = Long.MAX_VALUE;
         for (Entry entry : entries) {
             if (entry.event() instanceof TopicDeleted deleted) {
                 deletedAt.putIfAbsent(deleted.topic(), entry.number());
-            } else if (entry.event() instanceof GrowthInvoked growth) {
-                addedAt.putIfAbsent(growth.added(), entry.number());
+            } else if (entry.event() instanceof JoinInvoked join) {
+                joinedAt.putIfAbsent(join.group(), entry.number());
             } else if (entry.event() instanceof Healed) {
                 healedAt = entry.number();
             }
@@ -62,11 +62,10 @@ public final class Checker {
         for (Entry entry : entries) {
             if (entry.event() instanceof OfPartition event) {
                 Partition partition = event.partition();
-                long added = addedAt.getOrDefault(partition, Long.MAX_VALUE);
                 long deleted = deletedAt.getOrDefault(partition.topic(), Long.MAX_VALUE);
                 long healed = healedAt;
                 byPartition
-                        .computeIfAbsent(partition, name -> new Facts(name, added, deleted, healed, transactions))
+                        .computeIfAbsent(partition, name -> new Facts(name, joinedAt, deleted, healed, transactions))
                         .add(entry);
             }
         }

@@ -112,8 +112,8 @@ public sealed interface Event {
     /** Somebody asked to delete a topic: from here on, nothing is owed about it. */
     record TopicDeleted(String topic) implements Event {}
 
-    /** Somebody is about to ask that a topic grow by this partition, which may then come to exist at any later time. */
-    record GrowthInvoked(Partition added) implements Event {}
+    /** A member is about to join a group. The group begins to read its topics after the first of these events. */
+    record JoinInvoked(String group) implements Event {}
 
     /** A member of a group was given a partition, in this generation of the group. */
     record Assigned(String group, Partition partition, int generation, String member) implements OfPartition {}

@@ -63,7 +63,7 @@ final class Facts {
     /** The offset after the last acknowledged record. */
     final RunningMax acknowledgedEnd = new RunningMax();
 
-    private final long addedAt;
+    private final Map<String, Long> joinedAt;
     private final long deletedAt;
     private final long healedAt;
     /** Up to where records were allowed to be deleted. */
@@ -79,14 +79,14 @@ final class Facts {
     record Newest(long offset, String key, boolean tombstone) {}
 
     /**
-     * @param addedAt the number of the first event that asks to add the partition to its topic, or {@code Long.MAX_VALUE}
+     * @param joinedAt by group, the number of the first event that asks to join it
      * @param deletedAt the number of the event that deletes the topic, or {@code Long.MAX_VALUE}
      * @param healedAt the number of the event that ends all faults, or {@code Long.MAX_VALUE}
      */
-    Facts(Partition partition, long addedAt, long deletedAt, long healedAt, Transactions transactions) {
+    Facts(Partition partition, Map<String, Long> joinedAt, long deletedAt, long healedAt, Transactions transactions) {
         this.transactions = transactions;
         this.partition = partition;
-        this.addedAt = addedAt;
+        this.joinedAt = joinedAt;
         this.deletedAt = deletedAt;
         this.healedAt = healedAt;
     }
@@ -147,9 +147,13 @@ final class Facts {
         return entry.number() < deletedAt;
     }
 
-    /** Whether somebody had asked to add the partition to its topic before this event. */
-    boolean wasAddedBefore(Entry entry) {
-        return addedAt < entry.number();
+    /**
+     * Whether the partition may have been empty at an offset when a group began to read, before this event. The offset was then both its
+     * start and its end.
+     */
+    boolean mayHaveBeenEmptyAt(long offset, String group, Entry entry) {
+        long joined = joinedAt.getOrDefault(group, Long.MAX_VALUE);
+        return joined < entry.number() && offset <= latestStart(entry.number()) && !knownEnd.exceeds(offset, joined);
     }
 
     boolean hasHealed() {

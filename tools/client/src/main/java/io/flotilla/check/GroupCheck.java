@@ -47,9 +47,10 @@ final class GroupCheck implements Check {
                 if (group.unanswered.getOrDefault(fetched.offset(), 0) == 0) {
                     checkNotBack("is told", group, fetched.group(), fetched.offset(), fetched.since(), entry, report);
                 }
-                // The coordinator starts a group at the first record of a partition that was added to its topic.
-                boolean isStart = fetched.offset() == 0 && facts.wasAddedBefore(entry);
-                if (fetched.offset() >= 0 && !isStart && !group.unanswered.containsKey(fetched.offset())) {
+                // A group starts at the first record of a partition that had none when the group began to read.
+                if (fetched.offset() >= 0
+                        && !group.unanswered.containsKey(fetched.offset())
+                        && !facts.mayHaveBeenEmptyAt(fetched.offset(), fetched.group(), entry)) {
                     report.add(
                             Kind.GROUP_OFFSET_INVENTED,
                             "%s is told %d, which no member committed".formatted(fetched.group(), fetched.offset()),

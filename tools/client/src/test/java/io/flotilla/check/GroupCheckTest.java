@@ -6,7 +6,8 @@ import io.flotilla.check.Event.Assigned;
 import io.flotilla.check.Event.CommitAcknowledged;
 import io.flotilla.check.Event.CommitFetched;
 import io.flotilla.check.Event.CommitInvoked;
-import io.flotilla.check.Event.GrowthInvoked;
+import io.flotilla.check.Event.DeletionAllowed;
+import io.flotilla.check.Event.JoinInvoked;
 import io.flotilla.check.Violation.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,30 +63,45 @@ class GroupCheckTest extends HistoryFixture {
     }
 
     @Test
-    void findsAStartInAPartitionThatWasNotAdded() {
-        add(new GrowthInvoked(new Partition(P.topic(), P.number() + 1)));
-        add(new GrowthInvoked(new Partition("other", P.number())));
-        add(new CommitFetched("g", P, 0, history.mark()));
+    void findsAStartOfAGroupThatNobodyHasJoined() {
+        add(new JoinInvoked("other"), new CommitFetched("g", P, 0, history.mark()), new JoinInvoked("g"));
         only(Kind.GROUP_OFFSET_INVENTED);
     }
 
     @Test
-    void findsAStartBeforeTheGrowth() {
-        add(new CommitFetched("g", P, 0, history.mark()), new GrowthInvoked(P));
+    void findsAStartBeforeARecordThatIsOlderThanTheGroup() {
+        sent("a", "a0", 0);
+        add(new JoinInvoked("g"), new CommitFetched("g", P, 0, history.mark()));
+        ends(0, "a0");
         only(Kind.GROUP_OFFSET_INVENTED);
     }
 
     @Test
-    void anAddedPartitionStartsAtZeroAndNowhereElse() {
-        add(new GrowthInvoked(P), new CommitFetched("g", P, 0, history.mark()), new GrowthInvoked(P));
+    void anEmptyPartitionStartsAtItsFirstRecordAndNowhereElse() {
+        add(new JoinInvoked("g"));
+        sent("a", "a0", 0);
+        add(new JoinInvoked("g"), new CommitFetched("g", P, 0, history.mark()));
+        ends(0, "a0");
         assertThat(Checker.check(history)).isEmpty();
         add(new CommitFetched("g", P, 1, history.mark()));
         only(Kind.GROUP_OFFSET_INVENTED);
     }
 
     @Test
+    void aPartitionWhoseRecordsWereDeletedStartsAfterThem() {
+        sent("a", "a0", 0);
+        add(new DeletionAllowed(P, 1), new JoinInvoked("g"));
+        sent("a", "a1", 1);
+        add(new CommitFetched("g", P, 1, history.mark()));
+        ends(1, "a1");
+        assertThat(Checker.check(history)).isEmpty();
+        add(new CommitFetched("g", P, 2, history.mark()));
+        only(Kind.GROUP_OFFSET_INVENTED);
+    }
+
+    @Test
     void findsAStartThatReplacesACommit() {
-        add(new GrowthInvoked(P), new CommitInvoked("g", P, 3), new CommitAcknowledged("g", P, 3, history.mark()));
+        add(new JoinInvoked("g"), new CommitInvoked("g", P, 3), new CommitAcknowledged("g", P, 3, history.mark()));
         add(new CommitFetched("g", P, 0, history.mark()));
         only(Kind.GROUP_OFFSET_WENT_BACK);
     }

@@ -57,6 +57,7 @@ final class GroupOffsets {
         this.progress = shared.progress();
         this.ownership = shared.ownership();
         this.application = shared.application();
+        history.add(new Event.JoinInvoked(group));
     }
 
     /** @param asInstance a static member's name, else null */
