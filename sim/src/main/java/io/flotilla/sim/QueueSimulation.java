@@ -42,6 +42,7 @@ public final class QueueSimulation {
     private final AdminWorkload admin;
     private final BalanceWorkload balance;
     private final FaultDriver faults;
+    private final ShareWorkload group;
     private final DefaultQueueWorkload queue;
     private int clients;
 
@@ -66,7 +67,7 @@ public final class QueueSimulation {
                 List.copyOf(options.faults()),
                 false,
                 Variant.RIGHT.mostDrift());
-        var group = new ShareWorkload(this::newClient, brokers, TOPIC, POISON_EVERY, oracle);
+        this.group = new ShareWorkload(this::newClient, brokers, TOPIC, POISON_EVERY, oracle);
         this.queue = new DefaultQueueWorkload(newClient("dead-letters"), brokers, group, TOPIC, oracle);
     }
 
@@ -88,6 +89,8 @@ public final class QueueSimulation {
         producer.start();
         queue.start();
         balance.start();
+        script.await(group::hasBegun, "the queue does not begin");
+        group.requireAddedPartitions(PARTITIONS);
         // The group starts at the log's end, so without this pause the faults could leave it no job.
         script.pass(2_000);
         faults.start();

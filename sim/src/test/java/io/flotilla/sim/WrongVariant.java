@@ -12,6 +12,7 @@ import io.flotilla.raft.core.SafetyRules;
 import io.flotilla.raft.core.WrongRaft;
 import io.flotilla.sim.FailoverSimulation.Switch;
 import io.flotilla.sim.LedgerSimulation.Incident;
+import io.flotilla.sim.combined.CombinedPlan;
 import io.flotilla.sim.world.Variant;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -55,6 +56,7 @@ public enum WrongVariant {
     REPETITION_ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.REPETITION_ACKNOWLEDGED_BEFORE_COMMIT),
     SHARE_ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.SHARE_ACKNOWLEDGED_BEFORE_COMMIT),
     BACKOFF_FORGOTTEN_AT_FAILOVER(WrongServing.BACKOFF_FORGOTTEN_AT_FAILOVER),
+    QUEUE_STARTS_AT_FIRST_FETCH(WrongServing.QUEUE_STARTS_AT_FIRST_FETCH),
     SEQUENCES_NOT_CHECKED(WrongServing.SEQUENCES_NOT_CHECKED),
     MARKERS_BEFORE_PREPARE_COMMITS(
             Rules.ALL.withTransactions(WrongCoordinator.MARKERS_BEFORE_PREPARE_COMMITS), UnaryOperator.identity()),
@@ -85,6 +87,7 @@ public enum WrongVariant {
             ACKNOWLEDGED_BEFORE_COMMIT,
             SHARE_ACKNOWLEDGED_BEFORE_COMMIT,
             BACKOFF_FORGOTTEN_AT_FAILOVER,
+            QUEUE_STARTS_AT_FIRST_FETCH,
             SEQUENCES_NOT_CHECKED,
             STABLE_OFFSET_AHEAD,
             UNBOUNDED_FLUSH_ROUND,
@@ -109,6 +112,9 @@ public enum WrongVariant {
             case FAILOVER_DROPS_A_BATCH ->
                 FailoverSimulation.run(options, brokers, FailoverPlan.draw(seed), Switch.FAILOVER);
             case ROLLED_BACK_REPLICA_VOTES -> LedgerSimulation.run(options, brokers, Incident.RESTORED_MINORITY);
+            case QUEUE_STARTS_AT_FIRST_FETCH ->
+                CombinedSimulation.run(options, brokers, CombinedPlan.draw(seed))
+                        .result();
             default -> Simulation.run(options, brokers);
         };
     }
@@ -122,6 +128,7 @@ public enum WrongVariant {
             case DEAD_FOLLOWER_COUNTED -> "which no majority has on disk";
             case ROLLED_BACK_REPLICA_VOTES -> "reopens as a full voter";
             case FAILOVER_DROPS_A_BATCH -> "which was acknowledged";
+            case QUEUE_STARTS_AT_FIRST_FETCH -> "the queue has dropped job tasks";
             default -> "";
         };
     }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raises held feature levels in mid-run, and checks what every broker reports in ApiVersions: held levels stay down, an epoch has
- * one format version, no broker's epoch falls, and in the end all brokers are at the highest version.
+ * Raises held feature levels in mid-run, the format one version at a time or at once. It checks what every broker reports in ApiVersions:
+ * held levels stay down, an epoch has one format version, no broker's epoch falls, and in the end all brokers are at the highest version.
  */
 @NullMarked
 public final class FeatureWorkload implements Workload {
@@ -34,13 +34,15 @@ public final class FeatureWorkload implements Workload {
     private final RandomGenerator random;
     private final SortedMap<Integer, Long> epochsByBroker = new TreeMap<>();
     private final Map<Long, Integer> versionsByEpoch = new TreeMap<>();
-    private boolean held;
+
+    /** The highest format version that the cluster may have. */
+    private int allowed;
 
     /** If the cluster holds its levels, this raises them within {@code seconds} of its start. */
     public FeatureWorkload(SimClient client, SimCluster cluster, int seconds) {
         this.client = client;
         this.brokers = cluster.size();
-        this.held = cluster.holdsLevels();
+        this.allowed = cluster.holdsLevels() ? Feature.FORMAT.lowest() : Feature.FORMAT.highest();
         this.seconds = seconds;
         this.random = client.world().newRandom();
     }
@@ -51,28 +53,34 @@ public final class FeatureWorkload implements Workload {
             int broker = id;
             client.after(0, () -> poll(broker));
         }
-        if (held) {
-            client.after(random.nextLong(seconds * 1_000L + 1), () -> {
-                held = false;
-                raise();
+        raiseLater(seconds * 1_000L);
+    }
+
+    private void raiseLater(long withinMs) {
+        if (allowed < Feature.FORMAT.highest()) {
+            long delayMs = random.nextLong(withinMs + 1);
+            client.after(delayMs, () -> {
+                allowed = random.nextInt(4) == 0 ? Feature.FORMAT.highest() : allowed + 1;
+                raise(() -> raiseLater(withinMs - delayMs));
             });
         }
     }
 
-    private void raise() {
+    private void raise(Runnable raised) {
         UpdateFeaturesRequest request = UpdateFeaturesRequest.builder()
                 .featureUpdates(Stream.of(Feature.values())
                         .map(feature -> UpdateFeaturesRequest.Update.builder()
                                 .feature(feature.title())
-                                .maxVersionLevel((short) feature.highest())
+                                .maxVersionLevel((short) (feature == Feature.FORMAT ? allowed : feature.highest()))
                                 .build())
                         .toList())
                 .build();
         client.call(1 + random.nextInt(brokers), request, UpdateFeaturesResponse.class, TIMEOUT_MS, response -> {
             if (response != null && response.errorCode() == ErrorCode.NONE.code()) {
-                client.world().note("the format version is raised");
+                client.world().note("the format version is raised to " + allowed);
+                raised.run();
             } else {
-                client.after(POLL_MS, this::raise);
+                client.after(POLL_MS, () -> raise(raised));
             }
         });
     }
@@ -98,8 +106,8 @@ public final class FeatureWorkload implements Workload {
         String reports = "broker " + broker + " reports format version " + version + " in feature epoch " + epoch;
         Long epochBefore = epochsByBroker.put(broker, epoch);
         Integer versionBefore = versionsByEpoch.put(epoch, version);
-        if (held && version > Feature.FORMAT.lowest()) {
-            client.world().fail(reports + ", although the levels are held", null);
+        if (version > allowed) {
+            client.world().fail(reports + ", although it is held at " + allowed, null);
         } else if (epochBefore != null && epochBefore > epoch) {
             client.world().fail(reports + " after epoch " + epochBefore, null);
         } else if (versionBefore != null && versionBefore != version) {

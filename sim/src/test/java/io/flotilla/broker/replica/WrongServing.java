@@ -103,6 +103,17 @@ public final class WrongServing {
         }
     };
 
+    /** A leader ignores where the group's coordinator starts a partition, and asks the reset policy at the first fetch. */
+    public static final ServingRules QUEUE_STARTS_AT_FIRST_FETCH = new ServingRules() {
+        @Override
+        public ShareStateStore shareStore(ShareStateStore store) {
+            return (key, term) -> store.read(key, term)
+                    .thenApply(loaded -> loaded.state().equals(ShareState.startingAt(0))
+                            ? new ShareStateStore.Loaded(ShareState.UNSTARTED, loaded.writer())
+                            : loaded);
+        }
+    };
+
     public static final ServingRules LATE_BATCH_NOT_CHECKED = new ServingRules() {
         @Override
         boolean checksLateBatches() {

@@ -16,6 +16,7 @@ import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLagRequest;
 import io.flotilla.wire.message.DescribeLagResponse;
+import io.flotilla.wire.message.DescribeQueueStartsRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
@@ -138,6 +139,13 @@ final class Groups implements Subject {
     private List<Probe<?>> offsets() {
         return List.of(
                 new Probe<>(() -> PlainRequests.fetchOffset(READER, INPUT), PlainRequests::committedOffset, 1L, 2L),
+                // With an old answer, a partition's leader would start the queue by its reset policy.
+                new Probe<>(
+                        () -> new DescribeQueueStartsRequest(
+                                "share", List.of(new DescribeQueueStartsRequest.Partition(inputId, 0))),
+                        response -> response.starts().size(),
+                        0,
+                        1),
                 new Probe<>(
                         () -> new DescribeLagRequest(List.of(READER), INPUT.topic(), false),
                         response -> response.partitions().stream()

@@ -123,13 +123,17 @@ final class ShareLedger {
         confirmedAt.putIfAbsent(offset, world.now());
     }
 
-    /** Checks a start offset that DescribeShareGroupOffsets reported. The first one is where the group began. */
-    void described(long reported) {
+    /**
+     * Checks a start offset that DescribeShareGroupOffsets reported.
+     *
+     * @param owesFirstRecords if not, the first report tells where the group began
+     */
+    void described(long reported, boolean owesFirstRecords) {
         if (reported < startOffset) {
             fail("the start offset went back from " + startOffset + " to " + reported);
         } else if (reported > oracle.highWatermark(partition)) {
             fail("the start offset " + reported + " is beyond the high watermark");
-        } else if (startOffset >= 0) {
+        } else if (startOffset >= 0 || owesFirstRecords) {
             LongStream.range(Math.max(startOffset, oracle.logStart(partition)), reported)
                     .filter(offset -> !accepted.contains(offset))
                     .forEach(this::discarded);

@@ -37,6 +37,8 @@ public final class ShareWorkload implements Workload {
     private final Map<Partition, ShareLedger> ledgers = new TreeMap<>();
     private ObjLongConsumer<Partition> onDiscarded = (partition, offset) -> {};
 
+    private int firstAdded = Integer.MAX_VALUE;
+
     /** In virtual nanoseconds; the largest value while a running broker lacks the backoff. */
     private long backoffSince = Long.MAX_VALUE;
 
@@ -82,6 +84,17 @@ public final class ShareWorkload implements Workload {
         backoffSince = inEffect ? Math.min(backoffSince, observer.world().now()) : Long.MAX_VALUE;
     }
 
+    /** Whether the group has reported a start in each partition that exists. */
+    public boolean hasBegun() {
+        return oracle.partitions(topic).stream()
+                .allMatch(partition -> ledger(partition).startOffset() >= 0);
+    }
+
+    /** Requires all records of the partitions from this number on. Brokers promise them from format version 10. */
+    public void requireAddedPartitions(int first) {
+        firstAdded = first;
+    }
+
     ShareLedger ledger(Partition partition) {
         return ledgers.computeIfAbsent(
                 partition,
@@ -115,7 +128,7 @@ public final class ShareWorkload implements Workload {
                                 .partitions()
                                 .forEach(partition -> ledger(
                                                 new Partition(described.topicName(), partition.partitionIndex()))
-                                        .described(partition.startOffset()));
+                                        .described(partition.startOffset(), partition.partitionIndex() >= firstAdded));
                     }
                     observer.after(DESCRIBE_MS, this::describe);
                 });
