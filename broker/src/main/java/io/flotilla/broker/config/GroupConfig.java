@@ -1,11 +1,13 @@
 package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.KeptJobs;
 import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.config.read.ConfigLayers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -34,8 +36,17 @@ public record GroupConfig(
             boolean renewEnabled,
             Optional<String> deadLetterTopic,
             boolean deadLetterCopiesRecord,
+            KeptJobs keptJobs,
             Waits waits,
-            PauseSetting pause) {}
+            PauseSetting pause) {
+        /** Returns how long the delay and all backoffs withhold a record from the members, in milliseconds. */
+        public long withheldMs() {
+            return waits.delayMs()
+                    + IntStream.range(1, deliveryLimit)
+                            .mapToLong(waits::backoffMsAfter)
+                            .sum();
+        }
+    }
 
     /** How long a share group's records wait: between deliveries, and before the first. 0 is no wait. */
     public record Waits(int backoffMs, int maxBackoffMs, int delayMs) {
@@ -44,9 +55,12 @@ public record GroupConfig(
             return Math.min(maxBackoffMs, (long) backoffMs << Math.min(delivery - 1, Integer.SIZE));
         }
 
-        /** Whether a topic's retention may delete records before their delay ends. */
+        /** Whether a topic's retention may delete records before their delay ends, although it waits for them. */
         public boolean outlasts(TopicConfig topic) {
-            return delayMs > 0 && topic.delete() && topic.retentionMs() >= 0 && topic.retentionMs() <= delayMs;
+            return delayMs > 0
+                    && topic.delete()
+                    && topic.retentionMs() >= 0
+                    && topic.retentionMs() <= delayMs - topic.hold().maxMs();
         }
     }
 
@@ -70,6 +84,7 @@ public record GroupConfig(
                         Optional.of(GroupKeys.DEAD_LETTER_TOPIC.value(group, layers))
                                 .filter(name -> !name.isEmpty()),
                         GroupKeys.DEAD_LETTER_COPY.value(group, layers),
+                        GroupKeys.KEPT_JOBS.value(group, layers),
                         new Waits(
                                 GroupKeys.SHARE_BACKOFF_MS.value(group, layers),
                                 GroupKeys.SHARE_MAX_BACKOFF_MS.value(group, layers),

@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -22,10 +23,12 @@ import io.flotilla.broker.controller.rules.ValidationRules;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.DerivedSettings;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ErrorCode;
@@ -192,6 +195,7 @@ final class ConfigChanges {
                         deadLetters.copyByDefault(before, after);
                     }
                     deadLetters.check(resource.name(), before, after);
+                    deadLetters.recordAuthor(before, after, verbatim);
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
@@ -230,6 +234,10 @@ final class ConfigChanges {
         if (!state.topicsByName.containsKey(name)) {
             throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + name + "' does not exist");
         }
+        if (TopicKind.of(name).followsSource()) {
+            requireSameSettings(name, before, after);
+            return;
+        }
         checkSchemasTopic(name, before, after);
         new TieringRules(layers).check(name, before, after);
         ValidationRules validation = new ValidationRules(state, layers);
@@ -238,6 +246,16 @@ final class ConfigChanges {
         IcebergRules.authorize(sender, name, before, after);
         IcebergRules.requireSupport(state, name, before, after);
         policy.checkTable(name, before, after, layers);
+    }
+
+    /** A failover may still close and open the topic. */
+    private static void requireSameSettings(String name, Map<String, String> before, Map<String, String> after) {
+        Set<String> names = new HashSet<>(before.keySet());
+        names.addAll(after.keySet());
+        names.remove(ClosedTopic.NAME);
+        if (names.stream().anyMatch(each -> !Objects.equals(before.get(each), after.get(each)))) {
+            throw new Refusal(ErrorCode.INVALID_CONFIG, DerivedSettings.refusal(name));
+        }
     }
 
     private void checkSchemasTopic(String name, SortedMap<String, String> before, SortedMap<String, String> after) {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
@@ -190,7 +192,12 @@ public final class MirrorUpdates {
         if (topic == null || !isFollowing(link, mirror)) {
             return Outcome.read(Optional.empty());
         }
-        List<AlterConfigsRequest.Config> wanted = settingsOf(settings, topic.configs()).entrySet().stream()
+        Map<String, String> target = settingsOf(settings, topic.configs());
+        if (topic.kind().followsSource()) {
+            target = new TreeMap<>(topic.configs());
+            target.replace(ClosedTopic.NAME, "false");
+        }
+        List<AlterConfigsRequest.Config> wanted = target.entrySet().stream()
                 .map(entry -> new AlterConfigsRequest.Config(entry.getKey(), entry.getValue()))
                 .toList();
         Outcome<AlterConfigsResponse> changed = new ConfigChanges(

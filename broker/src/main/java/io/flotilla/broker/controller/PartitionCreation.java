@@ -9,6 +9,7 @@ import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.DerivedSettings;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.SchemasTopic;
@@ -71,6 +72,9 @@ final class PartitionCreation {
             TopicInfo existing = state.topicsByName.get(topic.name());
             if (existing == null) {
                 throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + topic.name() + "' does not exist");
+            }
+            if (existing.kind().followsSource()) {
+                throw new Refusal(ErrorCode.INVALID_PARTITIONS, DerivedSettings.refusal(topic.name()));
             }
             MirrorTopic mirror = state.mirrors.topic(existing.id());
             if (mirror != null && mirror.stage() != MirrorStage.PROMOTED) {

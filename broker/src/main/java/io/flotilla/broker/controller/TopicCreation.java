@@ -21,16 +21,17 @@ import io.flotilla.broker.controller.rules.ValidationRules;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.DerivedSettings;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.SchemasTopic;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterRestoreRecord;
@@ -77,6 +78,9 @@ final class TopicCreation {
     private boolean restoring;
 
     private boolean replacing;
+
+    /** Whether the topic copies one of a backup or of another cluster. */
+    private boolean copying;
 
     /** Null until the first id is chosen. */
     private LoopLoads loopLoads;
@@ -155,6 +159,7 @@ final class TopicCreation {
 
     private Outcome<CreateTopicsResponse.Topic> createAfter(
             Message first, UUID id, CreateTopicsRequest.Topic topic, boolean validateOnly, TopicPolicy policy) {
+        copying = true;
         records.add(RecordType.encode(first));
         CreateTopicsResponse.Topic result =
                 createOrRefuse(topic, replicas -> id, validateOnly, MutationQuota.unlimited(), policy);
@@ -233,7 +238,7 @@ final class TopicCreation {
         String form = TopicNames.metricForm(name);
         String other = state.namesByMetricForm.get(form);
         // Any two group ids must get their built-in dead-letter topics.
-        if ((other != null || created.containsKey(form)) && !BuiltInDeadLetterTopic.includes(name)) {
+        if ((other != null || created.containsKey(form)) && !TopicKind.of(name).followsSource()) {
             throw new Refusal(
                     ErrorCode.INVALID_TOPIC_EXCEPTION,
                     "Topic '%s' and topic '%s' would differ in '.' and '_' only, which metrics cannot tell apart"
@@ -260,6 +265,16 @@ final class TopicCreation {
     private SortedMap<String, String> configs(CreateTopicsRequest.Topic topic) {
 
         SortedMap<String, String> configs = new TreeMap<>(defaults.configs(topic.name()));
+        if (TopicKind.of(topic.name()).followsSource()) {
+            if (!copying && !topic.configs().isEmpty()) {
+                throw new Refusal(ErrorCode.INVALID_CONFIG, DerivedSettings.refusal(topic.name()));
+            }
+            if (restoring) {
+                // It counts only until the source is restored.
+                configs.put(TopicProperties.BACKUP.name(), "true");
+            }
+            return configs;
+        }
         for (CreateTopicsRequest.Config entry : topic.configs()) {
             if (entry.value() == null) {
                 throw new Refusal(ErrorCode.INVALID_CONFIG, "Configuration " + entry.name() + " has no value");

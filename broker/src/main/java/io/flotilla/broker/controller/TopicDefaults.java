@@ -2,13 +2,14 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
-import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.metadata.DerivedSettings;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,19 +18,6 @@ import java.util.Set;
 
 /** What a new topic is like where its creator does not say: an {@link InternalTopic} and a {@link BuiltInDeadLetterTopic} are unlike others. */
 final class TopicDefaults {
-    /** Whatever the brokers' defaults are, such a topic takes any job and keeps it. */
-    private static final Map<String, String> OF_DEAD_LETTERS = Map.of(
-            TopicProperties.CLEANUP_POLICY.name(), "delete",
-            TopicProperties.RETENTION_MS.name(), "-1",
-            TopicProperties.RETENTION_BYTES.name(), "-1",
-            TopicProperties.MAX_MESSAGE_BYTES.name(), Integer.toString(128 << 20));
-
-    /** A job stays as safe in a built-in dead-letter topic as in its source. */
-    private static final List<String> FROM_SOURCE = List.of(
-            TopicProperties.BACKUP.name(),
-            TopicProperties.MIN_INSYNC_REPLICAS.name(),
-            TopicProperties.WRITE_CACHING.name());
-
     private final MetadataState state;
     private final BrokerConfig config;
     private final List<InternalTopic> internalTopics;
@@ -41,7 +29,7 @@ final class TopicDefaults {
     }
 
     int partitions(String topic) {
-        if (BuiltInDeadLetterTopic.includes(topic)) {
+        if (TopicKind.of(topic).followsSource()) {
             return 1;
         }
         return internal(topic).map(InternalTopic::partitions).orElse(config.get(BrokerProperties.NUM_PARTITIONS));
@@ -80,16 +68,12 @@ final class TopicDefaults {
         return brokers.size();
     }
 
-    /** Configuration of the topic's own. */
+    /** The settings to store. A broker of 0.9.0 derives none, and would apply its default retention to dead letters. */
     Map<String, String> configs(String topic) {
-        if (!BuiltInDeadLetterTopic.includes(topic)) {
-            return internal(topic).map(InternalTopic::configs).orElse(Map.of());
-        }
-        Map<String, String> configs = new HashMap<>();
-        source(topic).map(TopicInfo::configs).ifPresent(configs::putAll);
-        configs.keySet().retainAll(FROM_SOURCE);
-        configs.putAll(OF_DEAD_LETTERS);
-        return configs;
+        TopicKind kind = TopicKind.of(topic);
+        return kind.followsSource() && !FormatGate.LETTERS_FOLLOW_JOBS.isOpenAt(state.features.formatVersion())
+                ? DerivedSettings.of(kind, Map.of(), source(topic).orElse(null))
+                : internal(topic).map(InternalTopic::configs).orElse(Map.of());
     }
 
     /** Returns the source of a built-in dead-letter topic, if it exists. */

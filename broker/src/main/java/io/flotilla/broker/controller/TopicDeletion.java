@@ -15,13 +15,13 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.DeleteTopicsRequest;
@@ -162,7 +162,7 @@ final class TopicDeletion {
 
     private void checkDeletable(TopicInfo topic, boolean recopied) {
         // DELETE on a built-in dead-letter topic is only a redrive's right to trim it.
-        String source = BuiltInDeadLetterTopic.sourceOrSelf(topic.name());
+        String source = TopicKind.ownerOf(topic.name());
         require(Operation.DELETE, source);
         // The source still has the schemas of a mirror.
         MirrorTopic mirror = state.mirrors.topic(topic.id());

@@ -5,12 +5,14 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PartitionReaders;
 import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.replica.upkeep.BoundedHold;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -21,6 +23,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -46,20 +49,36 @@ public final class ReaderSurvey implements PartitionReaders {
     /** A group that is further behind has more than markers before it, so the log need not be read. */
     private static final int MAX_MARKERS = 16;
 
-    private record Question(ReplicaView replica, long dueOffset, CompletableFuture<Map<String, Long>> answer) {}
+    /** While coordinators do not answer, any partition may have delayed jobs. After this long, freeing the disks matters more. */
+    private static final long MAX_DOUBT_NANOS = TimeUnit.MINUTES.toNanos(30);
+
+    private record Question(ReplicaView replica, long dueOffset, CompletableFuture<Answer> answer) {}
+
+    /** @param doubtMs for how long a group that is missing may withhold a record; 0 if none is taken to be missing */
+    private record Answer(Map<String, Long> positions, long doubtMs) {}
 
     private final ClusterView view;
     private final ControllerClient brokers;
     private final EventLoop loop;
     private final Clock clock;
     private final ExpiredRecords expired;
+    private final GroupConfigs configs;
     private final LogThrottle logThrottle;
 
     /** Belongs to the loop. Unless it is empty, a request is scheduled. */
     private final List<Question> waiting = new ArrayList<>();
 
+    /** Belongs to the loop. Since when all surveys have been incomplete, if the last one was. */
+    private OptionalLong incompleteSinceNanos = OptionalLong.empty();
+
     public ReaderSurvey(
-            ClusterView view, ControllerClient brokers, EventLoop loop, Clock clock, ExpiredRecords expired) {
+            ClusterView view,
+            ControllerClient brokers,
+            EventLoop loop,
+            Clock clock,
+            ExpiredRecords expired,
+            GroupConfigs configs) {
+        this.configs = configs;
         this.view = view;
         this.brokers = brokers;
         this.loop = loop;
@@ -69,20 +88,54 @@ public final class ReaderSurvey implements PartitionReaders {
     }
 
     @Override
-    public CompletableFuture<Map<String, Long>> positions(ReplicaView replica, long dueOffset) {
+    public CompletableFuture<Positions> positions(ReplicaView replica, long dueOffset) {
         long startNanos = clock.nanoTime();
         Question question = new Question(replica, dueOffset, new CompletableFuture<>());
         loop.execute(() -> enqueue(question));
         return question.answer()
-                .thenComposeAsync(positions -> skipMarkers(question, positions), replica.loop())
-                .thenApplyAsync(
-                        positions -> {
-                            Map<String, Long> fresh =
-                                    clock.nanoTime() - startNanos < MAX_AGE_NANOS ? positions : Map.of();
-                            warnOfUnknownHolders(replica, fresh);
-                            return fresh;
-                        },
+                .thenComposeAsync(
+                        answer -> skipMarkers(question, answer.positions())
+                                .thenApplyAsync(
+                                        positions -> clock.nanoTime() - startNanos < MAX_AGE_NANOS
+                                                ? conclude(replica, positions, answer.doubtMs())
+                                                : conclude(replica, Map.of(), longestWithheldMs()),
+                                        replica.loop()),
                         replica.loop());
+    }
+
+    private Positions conclude(ReplicaView replica, Map<String, Long> positions, long doubtMs) {
+        warnOfUnknownHolders(replica, positions);
+        long from = doubtMs > 0 ? BoundedHold.UNKNOWN : Long.MAX_VALUE;
+        long longestMs = doubtMs;
+        for (Map.Entry<String, Long> group : positions.entrySet()) {
+            long withheldMs = withheldMs(group.getKey());
+            if (withheldMs > 0) {
+                from = Math.min(from, group.getValue());
+                longestMs = Math.max(longestMs, withheldMs);
+            }
+        }
+        return new Positions(positions, from, longestMs);
+    }
+
+    private long withheldMs(String group) {
+        return configs.of(view.image(), group).delivery().withheldMs();
+    }
+
+    private long longestWithheldMs() {
+        return view.image().configuredGroups().stream()
+                .mapToLong(this::withheldMs)
+                .max()
+                .orElse(0);
+    }
+
+    private long doubtMs(boolean incomplete) {
+        if (!incomplete) {
+            incompleteSinceNanos = OptionalLong.empty();
+            return 0;
+        }
+        long sinceNanos = incompleteSinceNanos.orElse(clock.nanoTime());
+        incompleteSinceNanos = OptionalLong.of(sinceNanos);
+        return clock.nanoTime() - sinceNanos < MAX_DOUBT_NANOS ? longestWithheldMs() : 0;
     }
 
     private void enqueue(Question question) {
@@ -122,10 +175,12 @@ public final class ReaderSurvey implements PartitionReaders {
                 loop,
                 responses -> {
                     Collection<ListReadersResponse> all = responses.values();
-                    if (all.size() < alive.size()
+                    boolean incomplete = all.size() < alive.size()
                             || all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
                             || lacksLeader(view, TopicNames.CONSUMER_OFFSETS)
-                            || lacksLeader(view, TopicNames.SHARE_GROUP_STATE)) {
+                            || lacksLeader(view, TopicNames.SHARE_GROUP_STATE);
+                    long doubtMs = doubtMs(incomplete);
+                    if (incomplete) {
                         questions.forEach(this::warnOfUnknownReaders);
                     }
                     Map<PartitionId, Map<String, Long>> positions = new HashMap<>();
@@ -138,7 +193,8 @@ public final class ReaderSurvey implements PartitionReaders {
                                             id -> new TreeMap<>())
                                     .merge(reader.groupId(), reader.offset(), Math::min));
                     questions.forEach(each -> each.answer()
-                            .complete(positions.getOrDefault(each.replica().id(), Map.of())));
+                            .complete(new Answer(
+                                    positions.getOrDefault(each.replica().id(), Map.of()), doubtMs)));
                 });
     }
 

@@ -313,6 +313,11 @@ public final class MetadataImage {
                 .toList();
     }
 
+    /** The built-in dead-letter topics of a topic. */
+    public List<TopicInfo> followersOf(String source) {
+        return TopicInfo.followersOf(source, topicsByName);
+    }
+
     /** The topics from this name on, ordered by name. */
     public Collection<TopicInfo> topicsFrom(String name) {
         return topicsByName.tailMap(name, true).values();

@@ -187,7 +187,7 @@ public record MetadataSize(TreePMap<Kind, Long> byKind) {
         if (topic == null) {
             return this;
         }
-        long settings = ofSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), topic.configs());
+        long settings = ofSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), topic.stored());
         return plus(Kind.TOPICS, -ofTopic(topic.name(), topic.partitions())).plus(Kind.TOPIC_SETTINGS, -settings);
     }
 

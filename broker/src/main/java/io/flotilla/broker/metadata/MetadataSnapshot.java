@@ -136,7 +136,7 @@ final class MetadataSnapshot {
         state.clientMetrics.forEach((name, configs) -> addConfigs(ConfigResource.CLIENT_METRICS, name, configs));
         for (TopicInfo topic : state.topicsByName.values()) {
             add(StateRecords.of(topic));
-            addConfigs(ConfigResource.TOPIC, topic.name(), topic.configs());
+            addConfigs(ConfigResource.TOPIC, topic.name(), topic.stored());
         }
         state.scramUsers.toRecords().forEach(this::add);
         state.mirrors.toRecords().forEach(this::add);

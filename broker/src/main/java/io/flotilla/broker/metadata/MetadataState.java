@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Acls;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
@@ -140,7 +141,7 @@ public final class MetadataState implements Cloneable {
     SortedMap<String, String> configs(ConfigResource resource) {
         TopicInfo topic = resource.type() == ConfigResource.TOPIC ? topicsByName.get(resource.name()) : null;
         return switch (resource.type()) {
-            case ConfigResource.TOPIC -> topic == null ? TreePMap.empty() : topic.configs();
+            case ConfigResource.TOPIC -> topic == null ? TreePMap.empty() : topic.stored();
             case ConfigResource.GROUP -> groupConfigs.getOrDefault(resource.name(), TreePMap.empty());
             case ConfigResource.CLIENT_METRICS -> clientMetrics.getOrDefault(resource.name(), TreePMap.empty());
             case ConfigResource.BROKER -> resource.isAllBrokers() ? clusterConfigs : brokerConfigs(resource.brokerId());
@@ -304,7 +305,7 @@ public final class MetadataState implements Cloneable {
         require(!topicsByName.containsKey(topic.name()), "topic %s exists", topic.name());
         // Brokers delete logs by topic id, so the removal of one topic would delete the other's records.
         require(!topicsById.containsKey(topic.id()), "topic %s has the id of another topic", topic.name());
-        put(topic);
+        putAndDerive(topic);
         namesByMetricForm = namesByMetricForm.plus(TopicNames.metricForm(topic.name()), topic.name());
         partitionCount += topic.partitions();
         replicaCounts.add(topic.replicas());
@@ -361,6 +362,7 @@ public final class MetadataState implements Cloneable {
         restores = restores.minus(topic.id());
         mirrors = mirrors.withoutTopic(topic.id(), topic.name());
         rememberDeletion(topic.id(), at);
+        followersOf(topic.name()).forEach(this::putAndDerive);
     }
 
     private void rememberDeletion(UUID topicId, long at) {
@@ -381,7 +383,7 @@ public final class MetadataState implements Cloneable {
         if (resource.type() == ConfigResource.TOPIC) {
             TopicInfo topic = topicsByName.get(name);
             require(topic != null, "topic %s of a configuration does not exist", name);
-            put(topic.with(configs));
+            putAndDerive(topic.with(configs));
         } else if (resource.type() == ConfigResource.GROUP) {
             groupConfigs = configs.isEmpty() ? groupConfigs.minus(name) : groupConfigs.plus(name, configs);
         } else if (resource.type() == ConfigResource.CLIENT_METRICS) {
@@ -392,6 +394,14 @@ public final class MetadataState implements Cloneable {
             int broker = resource.brokerId();
             brokerConfigs = configs.isEmpty() ? brokerConfigs.minus(broker) : brokerConfigs.plus(broker, configs);
         }
+    }
+
+    /** Puts a topic whose settings are new, and derives those that follow from them. No image has the one without the other. */
+    private void putAndDerive(TopicInfo topic) {
+        put(BuiltInDeadLetterTopic.parse(topic.name())
+                .map(builtIn -> topic.following(topicsByName.get(builtIn.source())))
+                .orElse(topic));
+        followersOf(topic.name()).forEach(this::putAndDerive);
     }
 
     private void put(TopicInfo topic) {

@@ -14,9 +14,19 @@ import org.pcollections.TreePVector;
  * A topic.
  *
  * @param assignments for each partition, where its replicas are
- * @param configs explicitly set topic configuration
+ * @param configs the settings that override the brokers' defaults: the stored ones, or {@link DerivedSettings}
+ * @param stored the settings that the metadata log holds for it
  */
-public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, SortedMap<String, String> configs) {
+public record TopicInfo(
+        String name,
+        UUID id,
+        PVector<Assignment> assignments,
+        SortedMap<String, String> configs,
+        SortedMap<String, String> stored) {
+    public TopicInfo(String name, UUID id, PVector<Assignment> assignments, SortedMap<String, String> configs) {
+        this(name, id, assignments, configs, configs);
+    }
+
     /** A topic whose partitions have the replicas they were made with, by the metadata record at this offset. */
     public static TopicInfo made(
             String name, UUID id, List<List<Integer>> replicas, long offset, SortedMap<String, String> configs) {
@@ -35,6 +45,10 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
                         .filter(builtIn -> builtIn.source().equals(source))
                         .isPresent())
                 .toList();
+    }
+
+    public TopicKind kind() {
+        return TopicKind.of(name);
     }
 
     public int partitions() {
@@ -70,19 +84,24 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
 
     /** Whether clients see the topic as internal, which keeps it out of their pattern subscriptions. */
     public boolean flaggedInternal() {
-        return internal() || BuiltInDeadLetterTopic.includes(name);
+        return kind() != TopicKind.ORDINARY;
     }
 
     public TopicInfo with(int partition, Assignment assignment) {
-        return new TopicInfo(name, id, assignments.with(partition, assignment), configs);
+        return new TopicInfo(name, id, assignments.with(partition, assignment), configs, stored);
     }
 
     TopicInfo withMore(List<Assignment> more) {
-        return new TopicInfo(name, id, assignments.plusAll(more), configs);
+        return new TopicInfo(name, id, assignments.plusAll(more), configs, stored);
     }
 
     TopicInfo with(SortedMap<String, String> changedConfigs) {
         return new TopicInfo(name, id, assignments, changedConfigs);
+    }
+
+    /** Derives the settings of a topic that follows its source, which is null if that does not exist. */
+    TopicInfo following(TopicInfo source) {
+        return new TopicInfo(name, id, assignments, DerivedSettings.of(kind(), stored, source), stored);
     }
 
     private List<List<Integer>> each(Function<Assignment, List<Integer>> part) {

@@ -29,15 +29,21 @@ import org.slf4j.LoggerFactory;
 public final class RecordDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(RecordDeletion.class);
 
+    /** Workers get this long to fetch a job whose wait has ended. */
+    private static final long FETCH_MS = 60_000;
+
     private final Replica replica;
     private final PartitionLog log;
     private final Appender appender;
     private final Clock clock;
     private final ServingRules rules;
     private final BoundedHold groupHold;
+    private final BoundedHold delayHold;
 
     /** Each gives the first offset that waits for its dead letter in one share group, or {@link Long#MAX_VALUE}. */
     private final List<LongSupplier> letterHolds = new ArrayList<>();
+
+    private final TrimLock trimLock = new TrimLock();
 
     /** Clients' deletions wait for this. Never fails. */
     private CompletableFuture<?> trimsMayRun = Futures.done();
@@ -50,6 +56,8 @@ public final class RecordDeletion {
     RecordDeletion(Replica replica, PartitionLog log, Appender appender, Clock clock, ServingRules rules) {
         this.rules = rules;
         this.groupHold = new BoundedHold(replica.name(), "retention", "retention.hold", log, clock);
+        this.delayHold =
+                new BoundedHold(replica.name(), "retention", "share.delivery.delay.ms or retention.hold", log, clock);
         this.replica = replica;
         this.log = log;
         this.appender = appender;
@@ -79,6 +87,10 @@ public final class RecordDeletion {
     /** Makes {@link #deleteBelow} wait for a future, which must complete within seconds and never fail. */
     public void deferTrims(CompletableFuture<?> until) {
         trimsMayRun = until;
+    }
+
+    public TrimLock trimLock() {
+        return trimLock;
     }
 
     /** Holds the log's start for the topic's Iceberg table. */
@@ -181,8 +193,9 @@ public final class RecordDeletion {
             asking = false;
             if (replica.isLeading() && replica.term() == term) {
                 // The settings may have changed meanwhile.
-                long allowed = Math.max(discardedBelow(), limitByGroups(positions));
-                moveStart(Math.min(Math.min(dueOffset, dueStart()), allowed), positions, readers);
+                long allowed = Math.max(
+                        discardedBelow(), Math.min(limitByGroups(positions.byGroup()), limitByDelays(positions)));
+                moveStart(Math.min(Math.min(dueOffset, dueStart()), allowed), positions.byGroup(), readers);
             }
         });
     }
@@ -193,6 +206,13 @@ public final class RecordDeletion {
                 .mapToLong(group -> positions.getOrDefault(group, rules.unknownHolderPosition()))
                 .reduce(firstWaitingForLetter(), Math::min);
         return groupHold.limit(expiredBelow(), slowest, hold.maxMs(), hold.maxBytes());
+    }
+
+    /** The time for which the broker withholds a job does not count against the job's retention. */
+    private long limitByDelays(PartitionReaders.Positions positions) {
+        RetentionHold hold = replica.config().hold();
+        long maxMs = Math.min(hold.maxMs(), positions.withheldMs() + FETCH_MS);
+        return delayHold.limit(expiredBelow(), positions.withheldFrom(), maxMs, hold.maxBytes());
     }
 
     private void moveStart(long start, Map<String, Long> positions, PartitionReaders readers) {

@@ -3,6 +3,7 @@ package io.flotilla.broker.share;
 import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.replica.TrimLock;
 import io.flotilla.broker.share.Status.State;
 import io.flotilla.broker.share.deadletter.DeadLetter;
 import io.flotilla.broker.share.deadletter.LetterRefusedException;
@@ -11,9 +12,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves one share partition's undeliverable records to the group's dead-letter topic, at least once: a record is finished only after its
  * dead letter is committed, and uses up a lock until then. A letter that is refused waits aside, and the others pass it.
- * If the group names no topic, a rejected record is discarded, and one that ran out of deliveries goes to a
- * {@link BuiltInDeadLetterTopic}. Lives on the partition's loop.
+ * If the group names no topic, the letters go to a {@link BuiltInDeadLetterTopic}. Rejected records have a mover of their own, so that
+ * neither topic holds up the other's letters. Lives on the partition's loop.
  */
 final class DeadLetterMover {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
@@ -30,6 +31,12 @@ final class DeadLetterMover {
 
     /** Fewer failures in a row are routine: the topic is being created, or its leader changes. */
     private static final int FAILURES_UNTIL_BLOCKED = 3;
+
+    /** Once their built-in topic has failed for this long, rejected records no longer stop the queue. */
+    private static final long MAX_STALL_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** Whether it moves the rejected records, or those that ran out of deliveries. */
+    private final boolean rejected;
 
     private final String groupId;
     private final ReplicaView replica;
@@ -57,6 +64,7 @@ final class DeadLetterMover {
     /** Failures of the whole topic in a row. */
     private int failures;
 
+    private long firstFailureNanos;
     private String lastFailure = "";
 
     /**
@@ -66,12 +74,14 @@ final class DeadLetterMover {
      * @param onMovable runs when {@link #move} or deliveries can go on although the window is the same
      */
     DeadLetterMover(
+            boolean rejected,
             String groupId,
             ReplicaView replica,
             Window window,
             ShareServices services,
             Runnable onChanged,
             Runnable onMovable) {
+        this.rejected = rejected;
         this.groupId = groupId;
         this.replica = replica;
         this.window = window;
@@ -85,10 +95,14 @@ final class DeadLetterMover {
 
     private long firstUndeliverable() {
         return window.spans().stream()
-                .filter(span -> span.status().isUndeliverable())
+                .filter(span -> isOwn(span.status()))
                 .mapToLong(Span::first)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    private boolean isOwn(Status status) {
+        return status.isUndeliverable() && (status.state() == State.REJECTED) == rejected;
     }
 
     void close() {
@@ -103,7 +117,7 @@ final class DeadLetterMover {
         }
         List<DeadLetter> letters = next();
         List<Span> atLimit = window.spans().stream()
-                .filter(span -> span.status().isAtLimit())
+                .filter(span -> isOwn(span.status()) && span.status().isAtLimit())
                 .toList();
         if (letters.isEmpty() && atLimit.isEmpty()) {
             return;
@@ -116,34 +130,46 @@ final class DeadLetterMover {
         });
     }
 
-    private void confirmed(List<DeadLetter> due, List<Span> atLimit) {
+    private void confirmed(List<DeadLetter> letters, List<Span> atLimit) {
         window.setConfigUnconfirmed(false);
         Delivery config = services.configs().apply(groupId);
         atLimit.forEach(span -> window.update(span.first(), span.last(), part -> applyLimit(part, config)));
         Optional<String> named = config.deadLetterTopic();
-        Map<Boolean, List<DeadLetter>> byKept =
-                due.stream().collect(Collectors.partitioningBy(letter -> named.isPresent() || !letter.rejected()));
-        List<DeadLetter> letters = Objects.requireNonNull(byKept.get(true));
-        finish(Objects.requireNonNull(byKept.get(false)));
-        if (letters.isEmpty()) {
+        if (letters.isEmpty() || (named.isEmpty() && !config.keptJobs().includes(rejected))) {
+            finish(letters);
             succeeded();
             return;
         }
-        if (!atLimit.isEmpty() || letters.size() < due.size()) {
+        if (!atLimit.isEmpty()) {
             onChanged.run();
         }
-        String topic = named.orElseGet(
-                () -> BuiltInDeadLetterTopic.of(replica.topic(), groupId).name());
-        boolean copy = named.isEmpty() || config.deadLetterCopiesRecord();
+        BuiltInDeadLetterTopic builtIn = BuiltInDeadLetterTopic.of(replica.topic(), groupId);
+        write(letters, named.orElse((rejected ? builtIn.ofRejected() : builtIn).name()), config);
+    }
+
+    private void write(List<DeadLetter> letters, String topic, Delivery config) {
+        TrimLock lock = replica.retention().trimLock();
+        if (!lock.tryBeginWrite()) {
+            writing = false;
+            backingOff = true;
+            return;
+        }
+        CompletionStage<Integer> written = Futures.done()
+                .thenCompose(_ -> services.deadLetters()
+                        .write(groupId, replica, letters, topic, config.deadLetterCopiesRecord()));
         Futures.then(
-                services.deadLetters().write(groupId, replica, letters, topic, copy),
+                written,
                 replica.loop(),
                 count -> {
+                    lock.endWrite();
                     services.metrics().deadLetters().add(count);
                     finish(letters.subList(0, count));
                     succeeded();
                 },
-                cause -> failed(topic, letters, cause));
+                cause -> {
+                    lock.endWrite();
+                    failed(topic, letters, cause, config);
+                });
     }
 
     private Status applyLimit(Span span, Delivery config) {
@@ -189,10 +215,9 @@ final class DeadLetterMover {
         List<DeadLetter> letters = new ArrayList<>();
         for (Span span : window.spans()) {
             Status status = span.status();
-            long count = status.isDeadLetter() ? span.size() : 0;
+            long count = isOwn(status) && status.isDeadLetter() ? span.size() : 0;
             for (int i = 0; i < count && letters.size() < MAX_LETTERS_PER_WRITE; i++) {
-                DeadLetter letter =
-                        new DeadLetter(span.first() + i, status.deliveries(), status.state() == State.REJECTED);
+                DeadLetter letter = new DeadLetter(span.first() + i, status.deliveries(), rejected);
                 if (!refused.containsKey(letter)) {
                     letters.add(letter);
                 }
@@ -215,10 +240,14 @@ final class DeadLetterMover {
         onChanged.run();
     }
 
-    private void failed(String topic, List<DeadLetter> letters, Throwable cause) {
+    private void failed(String topic, List<DeadLetter> letters, Throwable cause, Delivery config) {
         services.metrics().deadLetterFailures().increment();
-        if (!(cause instanceof LetterRefusedException)) {
+        boolean expendable = rejected && config.deadLetterTopic().isEmpty();
+        if (expendable || !(cause instanceof LetterRefusedException)) {
             backOff("cannot write dead letters to " + topic + ": " + cause.getMessage());
+            if (expendable) {
+                discardIfStalled(config);
+            }
             return;
         }
         writing = false;
@@ -236,7 +265,20 @@ final class DeadLetterMover {
         onMovable.run();
     }
 
+    /** On Kafka, a worker that rejects what it does not want never stops its queue. */
+    private void discardIfStalled(Delivery config) {
+        if (services.clock().nanoTime() - firstFailureNanos >= MAX_STALL_NANOS
+                && window.unfinished() >= config.maxLocks()) {
+            lastFailure = warn("discards rejected jobs, because it " + lastFailure);
+            finish(waiting());
+            onChanged.run();
+        }
+    }
+
     private void backOff(String problem) {
+        if (failures == 0) {
+            firstFailureNanos = services.clock().nanoTime();
+        }
         writing = false;
         backingOff = true;
         failures = Math.min(failures + 1, FAILURES_UNTIL_BLOCKED);

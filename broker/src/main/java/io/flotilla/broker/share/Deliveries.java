@@ -7,9 +7,11 @@ import io.flotilla.broker.sharestate.ShareStateStore;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +33,7 @@ final class Deliveries {
     private final Alarm alarm;
     private final ChunkReader reader;
     private final StateWrites writes;
-    private final DeadLetterMover deadLetters;
+    private final List<DeadLetterMover> deadLetters;
 
     /** Writes in flight that will tell whether the window is still the stored one. Nothing goes out until they do. */
     private int verifications;
@@ -61,7 +63,10 @@ final class Deliveries {
         this.locks = new Locks(window, services.metrics());
         this.reader = new ChunkReader(replica, services.blocking(), services.responses(), wake);
         this.writes = new StateWrites(window, loaded.writer(), replica.loop(), this::committed, onFailure);
-        this.deadLetters = new DeadLetterMover(groupId, replica, window, services, this::changed, this::committed);
+        this.deadLetters = Stream.of(false, true)
+                .map(rejected -> new DeadLetterMover(
+                        rejected, groupId, replica, window, services, this::changed, this::committed))
+                .toList();
         this.backoff = new Backoff(window);
         this.delay = new DeliveryDelay(services.clock());
         this.alarm = new Alarm(replica.loop(), services.clock(), this::endWaits);
@@ -160,7 +165,7 @@ final class Deliveries {
         endWaits(); // The settings or the time of day may have changed.
         warnOfShortRetention();
         reader.tick();
-        deadLetters.tick();
+        deadLetters.forEach(DeadLetterMover::tick);
         return locks.nanosToExpiry(now());
     }
 
@@ -215,12 +220,19 @@ final class Deliveries {
     /** Returns why dead letters cannot be written, or null. */
     @Nullable
     String blockedBy() {
-        return deadLetters.blockedBy();
+        return deadLetters.stream()
+                .map(DeadLetterMover::blockedBy)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether the stored state is all there is to know. */
     boolean isIdle() {
-        return writes.isIdle() && deadLetters.isIdle() && locks.nanosToExpiry(now()) == Long.MAX_VALUE && !hasWaits();
+        return writes.isIdle()
+                && deadLetters.stream().allMatch(DeadLetterMover::isIdle)
+                && locks.nanosToExpiry(now()) == Long.MAX_VALUE
+                && !hasWaits();
     }
 
     /** Waits that have ended count too: a load restarts them, so a worker that only comes now and then would never get the records. */
@@ -235,7 +247,7 @@ final class Deliveries {
         closed = true;
         reader.close();
         alarm.cancel();
-        deadLetters.close();
+        deadLetters.forEach(DeadLetterMover::close);
     }
 
     private CompletionStage<ErrorCode> changed() {
@@ -246,7 +258,7 @@ final class Deliveries {
 
     private void committed() {
         if (!closed) {
-            deadLetters.move();
+            deadLetters.forEach(DeadLetterMover::move);
             offer();
         }
     }

@@ -75,9 +75,13 @@ final class StateWrites {
 
     private void failed(CompletableFuture<ErrorCode> done, Throwable cause) {
         ErrorCode error =
-                cause instanceof CoordinatorException refusal ? refusal.error() : ErrorCode.UNKNOWN_SERVER_ERROR;
-        boolean fenced = error == ErrorCode.FENCED_LEADER_EPOCH || error == ErrorCode.FENCED_STATE_EPOCH;
-        failure = fenced ? ErrorCode.NOT_LEADER_OR_FOLLOWER : error;
+                cause instanceof CoordinatorException refusal ? refusal.error() : ErrorCode.COORDINATOR_NOT_AVAILABLE;
+        // These are Kafka's errors. Whatever else kept the coordinator from storing the state, the client may go on.
+        failure = switch (error) {
+            case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
+            case GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION -> error;
+            default -> ErrorCode.COORDINATOR_NOT_AVAILABLE;
+        };
         onFailure.accept(cause);
         done.complete(failure);
         if (next != null) {

@@ -18,9 +18,9 @@ final class ScriptedReaders implements PartitionReaders {
     int questions;
 
     @Override
-    public CompletableFuture<Map<String, Long>> positions(ReplicaView replica, long dueOffset) {
+    public CompletableFuture<Positions> positions(ReplicaView replica, long dueOffset) {
         questions++;
-        return available.thenApply(nothing -> new TreeMap<>(positions));
+        return available.thenApply(nothing -> new Positions(new TreeMap<>(positions), Long.MAX_VALUE, 0));
     }
 
     @Override

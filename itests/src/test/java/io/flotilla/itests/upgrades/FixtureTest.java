@@ -84,6 +84,10 @@ final class FixtureTest {
             if (formatVersion >= PositionFixture.SINCE_FORMAT) {
                 new PositionFixture(clients).assertWhole();
             }
+            if (formatVersion >= LetterFixture.SINCE_FORMAT) {
+                LetterFixture.assertStored(cluster.data(1));
+                new LetterFixture(clients).assertWhole();
+            }
             if (formatVersion >= 8) {
                 new MergeFixture(clients).assertWhole();
                 new SettingsFixture(clients).assertSinceFormat8();

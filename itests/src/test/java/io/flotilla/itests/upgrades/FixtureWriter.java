@@ -105,6 +105,7 @@ final class FixtureWriter {
         mirrors.writeSecondHalf(source);
         new GroupFixture(clients).write();
         new PositionFixture(clients).write();
+        new LetterFixture(clients).write();
         new StreamsFixture(clients).write();
         mirrors.failOver(source);
         stop();

@@ -42,12 +42,11 @@ record PositionFixture(Clients clients) {
         }
     }
 
-    /** Changes the data: it redrives the letter from its copy. */
+    /** Changes the data: it redrives the letter. */
     void assertWhole() {
         Cli cli = new Cli(clients);
-        cli.out("topic trim " + JOBS + " --all");
         cli.out("group redrive " + WORKERS + " --yes");
-        assertThat(Clients.values(clients.consumeAll(JOBS))).containsExactly("job");
+        assertThat(Clients.values(clients.consumeAll(JOBS))).containsExactly("job", "job");
         assertThatThrownBy(() -> clients.produce(new TopicPartition(CLOSED, 0), "late"))
                 .hasRootCauseInstanceOf(PolicyViolationException.class);
     }

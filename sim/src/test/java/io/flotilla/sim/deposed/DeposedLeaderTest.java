@@ -55,6 +55,7 @@ class DeposedLeaderTest {
                 new Transactions(cluster),
                 new Partitions.Plain(cluster),
                 new Partitions.Linearizable(cluster),
+                new Partitions.Letters(cluster),
                 new Partitions.Emptied(cluster),
                 new Partitions.Queue(cluster),
                 new Partitions.Schemas(cluster)));

@@ -11,6 +11,8 @@ import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.FindLettersRequest;
+import io.flotilla.wire.message.FindLettersResponse;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.OffsetForLeaderEpochRequest;
 import io.flotilla.wire.message.ReadStateLogRequest;
@@ -105,6 +107,19 @@ final class Partitions {
                             List.of(1L),
                             List.of(2L)),
                     Probe.ofErrors(() -> deleteBelow(2), OFFSET_OUT_OF_RANGE, NONE));
+        }
+    }
+
+    /** A trim trusts that no letter follows the end. */
+    static final class Letters extends Topic {
+        Letters(DeposedCluster cluster) {
+            super(cluster, "__dlq.jobs..workers", Map.of());
+        }
+
+        @Override
+        public List<Probe<?>> probes() {
+            return List.of(new Probe<>(
+                    () -> new FindLettersRequest(at.topic(), 0, 0, List.of()), FindLettersResponse::endOffset, 1L, 2L));
         }
     }
 

@@ -23,6 +23,7 @@ import io.flotilla.wire.message.OffsetCommitResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +102,52 @@ class RetentionHoldTest {
                 .stream()
                 .mapToLong(DescribeExpiredResponse.Topic::records)
                 .sum();
+    }
+
+    private void delayQueue(String setting, int ms) {
+        var request = ConfigRequests.group("queue", Map.of(setting, String.valueOf(ms)));
+        assertThat(producer.ask(LEADER, request, 1, IncrementalAlterConfigsResponse.class)
+                        .responses()
+                        .get(0)
+                        .errorCode())
+                .isZero();
+    }
+
+    @Test
+    void retentionWaitsAsLongAsAQueueWithholdsItsJobs() {
+        start();
+        seekQueue(2);
+        delayQueue("share.delivery.delay.ms", 20_000);
+        delayQueue("share.redelivery.backoff.ms", 1_000);
+
+        expireAllUnlessHeldBy("");
+
+        assertThat(logStart()).isEqualTo(2);
+        IntStream.range(0, 8).forEach(_ -> cluster.run(10_000));
+        assertThat(logStart()).isEqualTo(2);
+        cluster.run(5_000);
+        assertThat(logStart()).isEqualTo(6);
+    }
+
+    @Test
+    void delayedJobsAlsoWaitWhileTheirCoordinatorIsAway() {
+        start();
+        seekQueue(0);
+        delayQueue("share.delivery.delay.ms", 60_000);
+        cluster.broker(COORDINATOR).kill();
+        cluster.run(5_000);
+
+        expireAllUnlessHeldBy("");
+
+        assertThat(logStart()).isZero();
+    }
+
+    @Test
+    void retentionWaitsForNoQueueThatWithholdsNothing() {
+        start();
+        seekQueue(2);
+        expireAllUnlessHeldBy("");
+        assertThat(logStart()).isEqualTo(6);
     }
 
     @Test

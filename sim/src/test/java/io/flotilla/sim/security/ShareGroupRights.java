@@ -18,6 +18,7 @@ import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeLagRequest;
 import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.FindLettersRequest;
 import io.flotilla.wire.message.HasOtherReadersRequest;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
@@ -54,6 +55,10 @@ final class ShareGroupRights {
                         (topic, version) -> new HasOtherReadersRequest("idle-queue", topic.name()),
                         group(DESCRIBE_CONFIGS),
                         topic(WRITE)),
+                row(
+                        "FindLetters",
+                        (topic, version) -> new FindLettersRequest(topic.name(), 0, 0, List.of()),
+                        topic(DESCRIBE)),
                 row(
                         "DescribeLag",
                         (topic, version) -> new DescribeLagRequest(List.of("idle-queue"), "", false),

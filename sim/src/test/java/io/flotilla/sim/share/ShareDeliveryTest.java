@@ -84,7 +84,7 @@ class ShareDeliveryTest {
         var request = new ShareAcknowledgeRequest(
                 GROUP, "a", 2, false, List.of(new ShareAcknowledgeRequest.Topic(topicId, List.of(partition))));
         assertThat(errors(cluster.ask(client, leader, request))).isEmpty();
-        cluster.calm.run(200);
+        cluster.calm.run(3_000); // The brokers first create the built-in topic.
 
         var offsets = (DescribeShareGroupOffsetsResponse) cluster.ask(
                 client,

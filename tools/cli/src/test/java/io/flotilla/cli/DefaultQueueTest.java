@@ -2,6 +2,7 @@ package io.flotilla.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.cli.TeamCluster.Run;
 import io.flotilla.client.Position;
 import io.flotilla.client.deletion.TopicDeletion;
@@ -87,10 +88,16 @@ class DefaultQueueTest {
     @Test
     void aJobThatRunsOutOfDeliveriesIsCountedReportedAndReturnedWhole() throws Exception {
         String large = "x".repeat(LARGE_BYTES);
+        succeeds("billing", "group alter @ -c share.dead.letters.keep=exhausted");
         produce("rejected", "small", large);
         work(1 + 2 * DELIVERY_LIMIT, job -> job.equals("rejected") ? AcknowledgeType.REJECT : AcknowledgeType.RELEASE);
         awaitDead(2);
-        succeeds("billing", "topic trim @ --all --yes");
+        succeeds("billing", "topic alter @ -c retention.ms=1 --yes");
+        Await.until(
+                "retention has run",
+                () -> succeeds("billing", "consume @ --from-beginning --until-end")
+                        .isEmpty());
+        succeeds("billing", "topic alter @ -c retention.ms=-1 --yes");
 
         assertThat(run("admin", "cluster health").code()).isNotZero();
         assertThat(run("admin", "cluster health").text()).contains("failed job");
@@ -142,8 +149,8 @@ class DefaultQueueTest {
             assertThat(TopicDeletion.preview(client, List.of(name)).details())
                     .contains(kept + "Deleting the topic deletes them too.");
             Trim trim = Trim.plan(client, new Topics(client).partitions(name, List.of()), new Position.End());
-            assertThat(trim.preview(Clock.systemUTC()).notes())
-                    .anyMatch(note -> note.startsWith(kept + "The trim leaves"));
+            assertThat(trim.preview(Clock.systemUTC()).details())
+                    .contains("The trim erases 1 dead letter of share group " + name + ".");
         }
     }
 
@@ -238,7 +245,7 @@ class DefaultQueueTest {
             succeeds("billing", "produce @.control");
         }
 
-        succeeds("admin", "topic alter " + KEPT + " -c max.message.bytes=" + 2 * LARGE_BYTES);
+        succeeds("admin", "topic alter " + KEPT + " -c " + ClosedTopic.NAME + "=false --yes");
 
         awaitDead(2);
         Await.until(
@@ -258,20 +265,21 @@ class DefaultQueueTest {
 
         Await.until(
                 "the queue goes on",
-                () -> !succeeds("billing", "group describe @").contains("max.message.bytes"));
-        assertThat(succeeds("admin", "group list --dead-letters")).containsPattern(name + " +exhausted +1 ");
-        assertThat(succeeds("billing", "group redrive @ --yes")).contains("Sent 1 job");
+                () -> !succeeds("billing", "group describe @").contains("is closed"));
+        assertThat(succeeds("admin", "group list --dead-letters")).doesNotContain(name);
+        assertThat(succeeds("billing", "consume " + KEPT + " --from-beginning --until-end"))
+                .isEmpty();
     }
 
     /** Leaves one letter, and a job that waits for its letter. */
     private void blockALetter() throws Exception {
         fail("small");
-        succeeds("admin", "topic alter " + KEPT + " -c max.message.bytes=10000 --yes");
+        succeeds("admin", "topic alter " + KEPT + " -c " + ClosedTopic.NAME + "=true --yes");
         produce("x".repeat(LARGE_BYTES));
         work(DELIVERY_LIMIT, any -> AcknowledgeType.RELEASE);
         Await.until(
                 "the queue reports it",
-                () -> succeeds("billing", "group describe @").contains("max.message.bytes"));
+                () -> succeeds("billing", "group describe @").contains("is closed"));
     }
 
     @Test
@@ -331,21 +339,6 @@ class DefaultQueueTest {
                 .isEqualTo("job\n");
         assertThat(succeeds("billing", "group redrive @ --yes --allow-duplicates"))
                 .contains("Sent 1 job");
-    }
-
-    @Test
-    void aJobThatDoesNotFitANamedTopicWaitsUntilItDoes() throws Exception {
-        succeeds("billing", "topic create @.dlq -p 1 -c errors.deadletterqueue.group.enable=true");
-        succeeds("billing", "group alter @ -c errors.deadletterqueue.topic.name=@.dlq");
-        produce("x".repeat(LARGE_BYTES));
-        work(1, job -> AcknowledgeType.REJECT);
-        Await.until(
-                "the queue reports it",
-                () -> succeeds("billing", "group describe @").contains("max.message.bytes"));
-
-        succeeds("billing", "topic alter @.dlq -c max.message.bytes=" + 2 * LARGE_BYTES);
-        assertThat(succeeds("billing", "consume @.dlq --from-beginning -n 1").length())
-                .isGreaterThan(LARGE_BYTES);
     }
 
     @Test

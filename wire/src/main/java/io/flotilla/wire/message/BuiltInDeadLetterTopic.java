@@ -23,7 +23,7 @@ public record BuiltInDeadLetterTopic(String source, String group, boolean reject
     private static final String PREFIX = "__dlq.";
 
     /** As long as the other prefix, so that a group's id has the same form in both names. */
-    private static final String REJECTED_PREFIX = "__rej.";
+    public static final String REJECTED_PREFIX = "__rej.";
 
     /** An encoded group id neither contains this nor starts with a dot, so the last one in a name ends the source. */
     private static final String SEPARATOR = "..";

@@ -19,7 +19,6 @@ import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
@@ -158,7 +157,8 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         if (asksForAll(context, request)) {
             // Some clients match their patterns against internal topics too, and would get failed jobs a second time.
             image.topics().stream()
-                    .filter(topic -> request.includeDeadLetters() || !BuiltInDeadLetterTopic.includes(topic.name()))
+                    .filter(topic ->
+                            request.includeDeadLetters() || !topic.kind().followsSource())
                     .filter(topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()))
                     .forEach(topic -> topics.add(described(context, request, topic)));
         } else {

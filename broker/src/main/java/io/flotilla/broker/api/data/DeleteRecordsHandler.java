@@ -7,6 +7,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.replica.TrimLock;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -20,12 +21,15 @@ import io.flotilla.wire.message.DeleteRecordsResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
  * DeleteRecords (21), versions 0 to 2: gives up a partition's records below an offset (KIP-107). Answered once a majority of
  * replicas has agreed; the low watermark is then the new log start offset, which no later leader goes back behind.
+ * It refuses to delete a record while a built-in dead-letter topic has a copy, which would outlive the deletion unnoticed.
  */
 public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest, DeleteRecordsResponse> {
     /** Stands for all that is committed when the request arrives. */
@@ -34,10 +38,21 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
     private static final long NO_LOW_WATERMARK = -1;
 
     private final Partitions partitions;
+    private final Copies copies;
     private final Clock clock;
 
-    public DeleteRecordsHandler(Partitions partitions, Clock clock) {
+    /** Finds records that have dead letters. */
+    public interface Copies {
+        /** Returns the partitions with a copy of a record below their offset. Completes on any thread, and fails if it cannot tell. */
+        CompletableFuture<Set<Integer>> partitionsWith(String topic, Map<Integer, Long> below, long deadlineNanos);
+    }
+
+    /** One partition's part of a request. If it has a replica, it holds that one's {@link TrimLock}; otherwise it is refused. */
+    private record Trim(DeleteRecordsRequest.Partition asked, ErrorCode refusal, ReplicaView replica, long offset) {}
+
+    public DeleteRecordsHandler(Partitions partitions, Copies copies, Clock clock) {
         this.partitions = partitions;
+        this.copies = copies;
         this.clock = clock;
     }
 
@@ -47,18 +62,18 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
         return Futures.gather(withoutRepeats(request), topic -> {
                     TopicInfo info = image.topic(topic.name());
-                    return Futures.gather(topic.partitions(), asked -> delete(info, asked, deadlineNanos))
+                    return Futures.gather(topic.partitions(), asked -> begin(info, asked))
+                            .thenCompose(trims -> finishAll(topic.name(), trims, deadlineNanos))
                             .thenApply(answers -> new DeleteRecordsResponse.Topic(topic.name(), answers));
                 })
                 .thenApply(DeleteRecordsHandler::response);
     }
 
-    private CompletableFuture<DeleteRecordsResponse.Partition> delete(
-            TopicInfo topic, DeleteRecordsRequest.Partition asked, long deadlineNanos) {
+    private CompletableFuture<Trim> begin(TopicInfo topic, DeleteRecordsRequest.Partition asked) {
         Partitions.Found found = partitions.find(topic, false, asked.partitionIndex());
         ErrorCode refusal = found.error();
         if (found.id() == null) {
-            return CompletableFuture.completedFuture(answer(asked, NO_LOW_WATERMARK, refusal));
+            return CompletableFuture.completedFuture(new Trim(asked, refusal, null, 0));
         }
         if (topic.internal() || partitions.image().isReserved(topic)) {
             refusal = ErrorCode.INVALID_TOPIC_EXCEPTION;
@@ -68,10 +83,56 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
             refusal = ErrorCode.POLICY_VIOLATION;
         }
         if (refusal != ErrorCode.NONE) {
-            return CompletableFuture.completedFuture(answer(asked, NO_LOW_WATERMARK, refusal));
+            return CompletableFuture.completedFuture(new Trim(asked, refusal, null, 0));
         }
         ReplicaView replica = found.replica();
-        return replica.ask(() -> delete(replica, asked, deadlineNanos));
+        return replica.ask(() -> {
+            if (!replica.isLeading()) {
+                return CompletableFuture.completedFuture(new Trim(asked, replica.unavailable(), null, 0));
+            }
+            long offset = asked.offset() == HIGH_WATERMARK ? replica.highWatermark() : asked.offset();
+            return replica.retention()
+                    .trimLock()
+                    .beginTrim()
+                    .thenApply(_ -> new Trim(asked, ErrorCode.NONE, replica, offset));
+        });
+    }
+
+    /** One search serves all partitions. */
+    private CompletableFuture<List<DeleteRecordsResponse.Partition>> finishAll(
+            String topic, List<Trim> trims, long deadlineNanos) {
+        Map<Integer, Long> below = new TreeMap<>();
+        for (Trim trim : trims) {
+            if (trim.replica() != null) {
+                below.put(trim.asked().partitionIndex(), trim.offset());
+            }
+        }
+        return copies.partitionsWith(topic, below, deadlineNanos)
+                .handle((copied, failure) -> Futures.gather(trims, trim -> {
+                    ErrorCode refusal = failure != null
+                            ? ErrorCode.LEADER_NOT_AVAILABLE
+                            : copied.contains(trim.asked().partitionIndex())
+                                    ? ErrorCode.POLICY_VIOLATION
+                                    : ErrorCode.NONE;
+                    return finish(trim, refusal, deadlineNanos);
+                }))
+                .thenCompose(answers -> answers);
+    }
+
+    private static CompletableFuture<DeleteRecordsResponse.Partition> finish(
+            Trim trim, ErrorCode refusal, long deadlineNanos) {
+        ReplicaView replica = trim.replica();
+        if (replica == null) {
+            return CompletableFuture.completedFuture(answer(trim.asked(), NO_LOW_WATERMARK, trim.refusal()));
+        }
+        return replica.ask(() -> {
+            TrimLock lock = replica.retention().trimLock();
+            CompletableFuture<DeleteRecordsResponse.Partition> answer =
+                    refusal == ErrorCode.NONE || !replica.isLeading()
+                            ? delete(replica, trim.asked(), trim.offset(), deadlineNanos)
+                            : CompletableFuture.completedFuture(answer(trim.asked(), NO_LOW_WATERMARK, refusal));
+            return answer.whenComplete((_, _) -> lock.endTrim());
+        });
     }
 
     /** Of a partition's offsets, the last counts. */
@@ -92,9 +153,8 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
     }
 
     private static CompletableFuture<DeleteRecordsResponse.Partition> delete(
-            ReplicaView replica, DeleteRecordsRequest.Partition asked, long deadlineNanos) {
+            ReplicaView replica, DeleteRecordsRequest.Partition asked, long offset, long deadlineNanos) {
         CompletableFuture<ProduceResult> deleted = new CompletableFuture<>();
-        long offset = asked.offset() == HIGH_WATERMARK ? replica.highWatermark() : asked.offset();
         // Only a write proves the leadership. A deposed leader would refuse its successor's offsets, or find nothing
         // left to delete.
         boolean writes = offset > replica.logStartOffset() && offset <= replica.highWatermark();

@@ -2,6 +2,7 @@ package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.wire.format.FormatGate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -98,13 +99,25 @@ public final class GroupKeys {
                             text -> text)
                     .byDefault("")
                     .doc(
-                            "The topic for records that a share group rejects or gives up on. Naming it needs the right to write to it. If empty, a built-in topic keeps the records that run out of deliveries."));
+                            "The topic for records that a share group rejects or gives up on. Naming it needs the right to write to it. If empty, built-in topics keep them."));
 
     public static final GroupKey<Boolean> DEAD_LETTER_COPY = plain(
             Property.bool("errors.deadletterqueue.copy.record.enable")
                     .byDefault("false")
                     .doc(
                             "Whether a dead letter carries the record's key, value and headers, or only says where the record is. Naming a dead-letter topic sets this to true, unless you set it."));
+
+    public static final GroupKey<String> DEAD_LETTER_AUTHOR = internal(
+            Property.parsed("errors.deadletterqueue.copy.author", ValueType.STRING, "a requester", text -> text)
+                    .byDefault("")
+                    .since(FormatGate.LETTERS_FOLLOW_JOBS)
+                    .doc("Who asked for copies in the named dead-letter topic. Only brokers set it."));
+    public static final GroupKey<KeptJobs> KEPT_JOBS = plain(
+            Property.parsed("share.dead.letters.keep", ValueType.STRING, KeptJobs.ALLOWED, KeptJobs::parse)
+                    .byDefault("all")
+                    .since(FormatGate.LETTERS_FOLLOW_JOBS)
+                    .doc(
+                            "Which failed records the built-in dead-letter topics keep for a redrive. `exhausted` discards rejected records, and `none` also those that run out of deliveries."));
 
     public static final GroupKey<Integer> STREAMS_STANDBYS = standbys();
 

@@ -51,7 +51,7 @@ final class Holders {
         for (TopicInfo topic : image.topics()) {
             ConfigResource resource = new ConfigResource(ConfigResource.TOPIC, topic.name());
             long bytes = MetadataSize.ofTopic(topic.name(), topic.partitions());
-            add(resource, bytes + MetadataSize.ofSettings(resource, topic.configs()));
+            add(resource, bytes + MetadataSize.ofSettings(resource, topic.stored()));
         }
         for (String group : image.configuredGroups()) {
             ConfigResource resource = new ConfigResource(ConfigResource.GROUP, group);

@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.DeadLetterTopics;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -9,6 +10,8 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.StoredRequester;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +62,39 @@ public record DeadLetterRules(
         if (renamed) {
             requireFit(name);
         }
+    }
+
+    /**
+     * Notes in {@code after} who has asked for copies, so that they stop with that user's rights. Throws {@link Refusal}.
+     *
+     * @param verbatim whether the settings come from a backup, which has their author, or from a mirror link, which knows none
+     */
+    public void recordAuthor(Map<String, String> before, Map<String, String> after, boolean verbatim) {
+        String key = GroupKeys.DEAD_LETTER_AUTHOR.name();
+        String earlier = before.get(key);
+        if (after.containsKey(key) && !after.get(key).equals(earlier)) {
+            if (verbatim) {
+                return;
+            }
+            throw new Refusal(ErrorCode.INVALID_CONFIG, "Only brokers set " + key);
+        }
+        after.remove(key);
+        String target = copyTarget(after);
+        if (target.isEmpty()) {
+            return;
+        }
+        if (target.equals(copyTarget(before))) {
+            after.compute(key, (_, _) -> earlier);
+        } else if (!verbatim
+                && layers.value(AuthorizerProperties.AUTHORIZER) != null
+                && FormatGate.LETTERS_FOLLOW_JOBS.isOpenAt(state.features.formatVersion())) {
+            after.put(key, StoredRequester.format(sender.requester()));
+        }
+    }
+
+    /** Returns the topic that gets copies, or an empty text. */
+    private String copyTarget(Map<String, String> group) {
+        return GroupKeys.DEAD_LETTER_COPY.value(group, layers) ? GroupKeys.DEAD_LETTER_TOPIC.value(group, layers) : "";
     }
 
     private void authorizeWriting(String topic) {

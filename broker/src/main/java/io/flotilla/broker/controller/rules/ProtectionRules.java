@@ -4,8 +4,7 @@ import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
-import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.wire.names.StateTopics;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +19,7 @@ public final class ProtectionRules {
     public static void addDefault(String topic, Map<String, String> configs, ConfigLayers layers) {
         if (layers.value(BrokerProperties.DEFAULT_DELETION_PROTECTION)
                 && !configs.containsKey(DeletionProtection.NAME)
-                && !TopicNames.isInternal(topic)
-                && !BuiltInDeadLetterTopic.includes(topic)
+                && TopicKind.of(topic) == TopicKind.ORDINARY
                 && !StateTopics.isPurgedByStreams(topic)) {
             configs.put(DeletionProtection.NAME, "true");
             ImplicitSettings.add(configs, List.of(DeletionProtection.NAME));

@@ -5,8 +5,8 @@ import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.DescribeTopicRulesResponse;
 import java.util.Collections;
 import java.util.HashMap;
@@ -127,7 +127,7 @@ public final class RuleTotals {
         if (TopicNames.isInternal(topic) || topic.equals(TopicNames.SCHEMAS)) {
             return Optional.empty();
         }
-        String name = BuiltInDeadLetterTopic.sourceOrSelf(topic);
+        String name = TopicKind.ownerOf(topic);
         return accounts.stream()
                 .filter(account -> account.rule.regex().matches(name))
                 .findFirst();

@@ -8,8 +8,8 @@ import io.flotilla.broker.config.topicrules.AllowedValues;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.RefusalPhrases;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +63,7 @@ public final class TopicPolicy {
 
     /** Checks a new topic, given the replicas of each partition. A built-in dead-letter topic passes, or its queue would stop. */
     public Approval checkNew(String topic, List<List<Integer>> replicas, Map<String, String> settings) {
-        if (replicas.size() == 1 && BuiltInDeadLetterTopic.includes(topic)) {
+        if (replicas.size() == 1 && TopicKind.of(topic).followsSource()) {
             return () -> {};
         }
         int factor = replicas.get(0).size();

@@ -19,6 +19,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PartitionReaders;
@@ -54,8 +55,8 @@ public final class MaintenanceComponent implements Component {
         Replicas replicas = parts.replicas();
         Metrics metrics = parts.metrics();
         this.listReaders = new ListReadersHandler(commits, parts.usage(), environment.clock());
-        PartitionReaders readers =
-                new ReaderSurvey(parts.view(), parts.controller(), loop, environment.clock(), expired);
+        PartitionReaders readers = new ReaderSurvey(
+                parts.view(), parts.controller(), loop, environment.clock(), expired, new GroupConfigs(config));
         this.retention = PeriodicTask.every(
                 loop, config.get(LogProperties.LOG_RETENTION_CHECK_MS), () -> enforceRetention(parts, readers));
         this.scrubber = new Scrubber(

@@ -18,6 +18,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
+import io.flotilla.broker.share.deadletter.LetterSearch;
 import io.flotilla.broker.txnpartition.VerifiedAppends;
 import io.flotilla.broker.validation.CheckedAppends;
 import java.util.List;
@@ -48,6 +49,8 @@ public final class RecordsComponent implements Component {
         NearestReplica nearest = new NearestReplica(
                 config.nodeId(),
                 config.get(BrokerProperties.REPLICA_SELECTOR).equals(BrokerProperties.RACK_AWARE_SELECTOR));
+        LetterSearch letters =
+                new LetterSearch(parts.metadata(), parts.leaders(), parts.controller(), parts.metadataLoop(), clock);
         return List.of(
                 new ProduceHandler(
                         partitions,
@@ -66,7 +69,8 @@ public final class RecordsComponent implements Component {
                 new OffsetForLeaderEpochHandler(partitions),
                 // Stale metadata could lack a protection that was just acknowledged.
                 UpToDateHandler.orLeaderNotAvailable(
-                        new DeleteRecordsHandler(partitions, clock), parts.assignments()::refreshed),
+                        new DeleteRecordsHandler(partitions, letters::partitionsWithCopies, clock),
+                        parts.assignments()::refreshed),
                 new DescribeProducersHandler(partitions));
     }
 }

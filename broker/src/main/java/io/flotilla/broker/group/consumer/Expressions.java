@@ -8,8 +8,8 @@ import io.flotilla.broker.group.membership.Roster;
 import io.flotilla.broker.group.membership.Trait;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ConsumerGroupRegularExpressionValue;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -69,7 +69,7 @@ final class Expressions {
         change.onFinish(() -> {
             Iterator<String> names = image.topics().stream()
                     .map(TopicInfo::name)
-                    .filter(name -> !BuiltInDeadLetterTopic.includes(name))
+                    .filter(name -> !TopicKind.of(name).followsSource())
                     .iterator();
             CompletableFuture<List<String>> search = caller.regexes().filter(regex, names, caller.mayDescribe());
             Scan scan = new Scan(image.offset(), now);

@@ -117,7 +117,9 @@ final class GroupSettingSync {
             }
         });
         current.forEach((name, value) -> {
-            if (!wanted.containsKey(name) && !PauseSetting.NAMES.contains(name)) {
+            if (!wanted.containsKey(name)
+                    && !PauseSetting.NAMES.contains(name)
+                    && !name.equals(GroupKeys.DEAD_LETTER_AUTHOR.name())) {
                 Config reset = new Config(name, DELETE, null);
                 if (value.equals(before.get(name))) {
                     changes.add(reset);

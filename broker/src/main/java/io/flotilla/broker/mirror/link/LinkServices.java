@@ -10,6 +10,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.regex.RegexWorkers;
@@ -20,7 +21,6 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiRequest;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -81,14 +81,11 @@ public record LinkServices(
 
     /** Like {@link #matching}, but a built-in dead-letter topic goes with its source, whatever its own name. */
     CompletableFuture<List<String>> matchingTopics(String link, String regex, Collection<String> names) {
-        List<String> sources = names.stream()
-                .map(BuiltInDeadLetterTopic::sourceOrSelf)
-                .distinct()
-                .toList();
+        List<String> sources = names.stream().map(TopicKind::ownerOf).distinct().toList();
         return matching(link, regex, sources)
                 .thenApply(Set::copyOf)
                 .thenApply(matched -> names.stream()
-                        .filter(name -> matched.contains(BuiltInDeadLetterTopic.sourceOrSelf(name)))
+                        .filter(name -> matched.contains(TopicKind.ownerOf(name)))
                         .toList());
     }
 

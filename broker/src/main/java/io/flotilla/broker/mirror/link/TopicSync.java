@@ -7,12 +7,12 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -111,7 +111,7 @@ final class TopicSync {
         Set<String> copied = new HashSet<>(missing);
         copied.addAll(round.followed().keySet());
         return missing.stream()
-                .filter(name -> copied.contains(BuiltInDeadLetterTopic.sourceOrSelf(name)))
+                .filter(name -> copied.contains(TopicKind.ownerOf(name)))
                 .toList();
     }
 

@@ -1,7 +1,7 @@
 package io.flotilla.broker.mirror.rules;
 
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import java.util.Set;
 
 /** Which of a source's topics a link may copy. */
@@ -13,7 +13,7 @@ public final class MirroredTopics {
 
     /** Whether the topic holds the state of the source's brokers. Topics such as {@code _schemas} and built-in dead-letter topics are ordinary. */
     public static boolean isInternal(String name, boolean flaggedInternal) {
-        return (flaggedInternal && !BuiltInDeadLetterTopic.includes(name))
+        return (flaggedInternal && !TopicKind.of(name).followsSource())
                 || TopicNames.isInternal(name)
                 || OF_BROKERS.contains(name);
     }

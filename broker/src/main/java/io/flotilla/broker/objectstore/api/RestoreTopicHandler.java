@@ -5,6 +5,7 @@ import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.objectstore.restore.RecentOffsets;
 import io.flotilla.broker.objectstore.restore.RestoreRights;
@@ -62,8 +63,8 @@ public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, R
         MetadataImage image = metadata.image();
         RestoreRights rights = new RestoreRights(context.permissions());
         rights.requireDeletedHere(image, request.clusterId(), request.topicId());
-        rights.requireSource(request.name());
-        rights.requireTarget(request.name());
+        rights.requireSource(TopicKind.ownerOf(request.name()));
+        rights.requireTarget(TopicKind.ownerOf(request.name()));
         return jobs.answer(
                 context.principal(),
                 request,

@@ -2,6 +2,7 @@ package io.flotilla.broker.objectstore.backup;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
@@ -110,7 +111,8 @@ public record Catalog(
             try {
                 new Backups(store)
                         .topic(image.clusterId(), id)
-                        .filter(topic -> topic.name().equals(name))
+                        .filter(topic -> topic.name().equals(name)
+                                || TopicKind.ownerOf(topic.name()).equals(name))
                         .ifPresent(topic -> topics.add(new Entry(image.clusterId(), id, topic)));
             } catch (CorruptObjectException e) {
                 corrupt++;

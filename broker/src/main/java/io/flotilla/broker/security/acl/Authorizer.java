@@ -88,13 +88,20 @@ public final class Authorizer {
 
     /**
      * A built-in dead-letter topic holds its source's records and names its group, so their ACLs decide instead of its own. Only brokers
-     * write to it, and whoever may move the redrive's position past letters may also trim them.
+     * write to it, and whoever may move the redrive's position past letters may also trim them. So may whoever may delete
+     * the source's records, since their letters would otherwise block that.
      */
     private Decision decide(Requester requester, Operation operation, BuiltInDeadLetterTopic topic) {
         if (operation == Operation.WRITE || operation == Operation.CREATE) {
             return new Decision(false, Decision.Reason.NO_MATCH);
         }
         boolean deletes = operation == Operation.DELETE;
+        if (deletes || operation == Operation.DESCRIBE) {
+            Decision asOwner = decide(requester, Operation.DELETE, ResourceType.TOPIC, topic.source());
+            if (asOwner.allowed()) {
+                return asOwner;
+            }
+        }
         Decision onGroup = deletes
                 ? decide(requester, Operation.READ, ResourceType.GROUP, RedriveGroups.of(topic.group()))
                 : decideSeeing(requester, topic.group());

@@ -28,6 +28,11 @@ public final class Permissions {
         this.denials = denials;
     }
 
+    /** Whose rights these are. A super user appears as a broker. */
+    public Requester requester() {
+        return requester;
+    }
+
     /** Whether every check passes, so that nobody needs to find out what to check. */
     public boolean isUnlimited() {
         return authorizer == null;

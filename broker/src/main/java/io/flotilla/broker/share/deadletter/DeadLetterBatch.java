@@ -1,6 +1,8 @@
 package io.flotilla.broker.share.deadletter;
 
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.Record;
@@ -41,6 +43,15 @@ final class DeadLetterBatch implements AutoCloseable {
     private boolean full;
     private boolean omitsGone;
     private int omitted;
+    private boolean notices;
+
+    /** What letters hold besides their headers. */
+    enum Content {
+        COPY,
+        POINTER,
+        /** A pointer that a redrive passes over, because the built-in topic has the copy. */
+        NOTICE
+    }
 
     /** The share partition that gave up on the records. */
     record Origin(String groupId, String topic, UUID topicId, int partition) {}
@@ -59,6 +70,15 @@ final class DeadLetterBatch implements AutoCloseable {
         this.maxBytes = maxBytes;
         this.compacted = compacted;
         this.nowMs = nowMs;
+    }
+
+    /** Call it before adding letters. */
+    void markAsNotices() {
+        notices = true;
+    }
+
+    void compress() {
+        builder.compression(Compression.ZSTD);
     }
 
     /** From now on, leaves out the letters whose records are gone. */
@@ -81,7 +101,7 @@ final class DeadLetterBatch implements AutoCloseable {
      * Adds the letters up to the end of the source's batches, with the checksums of their records, and copies if asked.
      *
      * @param maxCopyBytes the heap that one copy may take
-     * @throws LetterRefusedException if the first letter is too large for that, or for the topic
+     * @throws LetterTooLargeException if the first letter is too large for that, or for the topic
      */
     void addFrom(ByteBuf source, boolean copy, long maxCopyBytes) {
         BatchCursor cursor = new BatchCursor().wrap(source);
@@ -141,7 +161,7 @@ final class DeadLetterBatch implements AutoCloseable {
     /** Leaves the next letter to the next batch, or refuses it if it does not even fit alone. A partial copy could not return its job. */
     private void endBefore(String problem) {
         if (count() == 0) {
-            throw new LetterRefusedException(problem);
+            throw new LetterTooLargeException(problem);
         }
         full = true;
     }
@@ -172,6 +192,11 @@ final class DeadLetterBatch implements AutoCloseable {
     private List<RecordHeader> headers(@Nullable Original original) {
         List<RecordHeader> headers = new ArrayList<>(kafkaHeaders(letters.get(count())));
         headers.add(RecordHeader.of(DeadLetterHeaders.TOPIC_ID, Uuids.text(origin.topicId())));
+        if (notices) {
+            headers.add(RecordHeader.of(
+                    DeadLetterHeaders.KEPT_IN,
+                    BuiltInDeadLetterTopic.of(origin.topic(), origin.groupId()).name()));
+        }
         if (original != null) {
             headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, original.checksum()));
         }

@@ -10,13 +10,14 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.share.deadletter.DeadLetterBatch.Content;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
@@ -35,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Produces dead letters as the broker, to the topics that {@link DeadLetterTopics} allows. Thread-safe. */
-public final class DeadLetterProducer implements DeadLetterWriter {
+public final class DeadLetterProducer {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterProducer.class);
     private static final int READ_BYTES = 1 << 20;
     private static final int TIMEOUT_MS = 5_000;
@@ -78,9 +79,9 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         this.maxHeapBytes = heapBytes / HEAP_PARTS;
     }
 
-    @Override
-    public CompletionStage<Integer> write(
-            String groupId, ReplicaView source, List<DeadLetter> letters, String topic, boolean copy) {
+    /** Writes as {@link DeadLetterWriter#write} says. */
+    CompletionStage<Integer> write(
+            String groupId, ReplicaView source, List<DeadLetter> letters, String topic, Content content) {
         MetadataImage image = metadata.image();
         ConfigLayers layers =
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
@@ -98,27 +99,52 @@ public final class DeadLetterProducer implements DeadLetterWriter {
             return failure("the source topic was deleted");
         }
         if (target == null) {
-            return BuiltInDeadLetterTopic.includes(topic) ? createBuiltIn(topic) : createNamed(topic, layers);
+            return TopicKind.of(topic).followsSource() ? createBuiltIn(topic) : createNamed(topic, layers);
         }
+        return write(
+                new DeadLetterBatch.Origin(
+                        groupId,
+                        sourceTopic.name(),
+                        sourceTopic.id(),
+                        source.id().partition()),
+                source,
+                letters,
+                target,
+                layers,
+                content);
+    }
+
+    private CompletionStage<Integer> write(
+            DeadLetterBatch.Origin origin,
+            ReplicaView source,
+            List<DeadLetter> letters,
+            TopicInfo target,
+            ConfigLayers layers,
+            Content content) {
+        boolean copy = content == Content.COPY;
+        boolean builtIn = target.kind().followsSource();
         int maxBytes = Math.min(
                 TopicProperties.MAX_MESSAGE_BYTES.value(target.configs(), layers),
                 TopicProperties.SEGMENT_BYTES.value(target.configs(), layers));
         boolean compacted =
                 TopicProperties.CLEANUP_POLICY.value(target.configs(), layers).contains("compact");
-        DeadLetterBatch.Origin origin = new DeadLetterBatch.Origin(
-                groupId, sourceTopic.name(), sourceTopic.id(), source.id().partition());
         PartitionId partition = new PartitionId(target.id(), origin.partition() % target.partitions());
         long first = letters.get(0).offset();
         long start = source.logStartOffset();
         CompletableFuture<ByteBuf> originals =
                 first < start ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER) : read(source, first, copy);
         // Health counts every letter of a built-in topic as a job that a redrive can return.
-        boolean omitsGone = BuiltInDeadLetterTopic.includes(topic)
-                && (first < start || source.config().compact());
+        boolean omitsGone = builtIn && (first < start || source.config().compact());
         Function<ByteBuf, CompletionStage<Integer>> send = records -> {
             try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, compacted, clock.millis())) {
                 if (unansweredBytes.get() > maxHeapBytes) {
                     return failure("earlier dead letters still wait for their topics");
+                }
+                if (builtIn) {
+                    batch.compress();
+                }
+                if (content == Content.NOTICE) {
+                    batch.markAsNotices();
                 }
                 if (omitsGone) {
                     batch.omitGone();
@@ -128,13 +154,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
                 // The read is empty if compaction has removed the record and all after it.
                 batch.addBelow(first + 1);
                 if (batch.omitted() > 0) {
-                    logThrottle.log(
-                            LOG.atWarn(),
-                            "{}: share group {} cannot keep {} failed jobs from offset {} on, because their records were deleted",
-                            source.name(),
-                            groupId,
-                            batch.omitted(),
-                            first);
+                    warnOfGone(source, origin.groupId(), batch.omitted(), first);
                 }
                 return batch.omitted() == batch.count()
                         ? CompletableFuture.completedFuture(batch.count())
@@ -145,9 +165,19 @@ public final class DeadLetterProducer implements DeadLetterWriter {
                 records.release();
             }
         };
-        return originals.thenCompose(records -> isCostly(records)
+        return originals.thenCompose(records -> builtIn || isCostly(records)
                 ? CompletableFuture.completedFuture(records).thenComposeAsync(send, source::runOnWorker)
                 : send.apply(records));
+    }
+
+    private void warnOfGone(ReplicaView source, String groupId, int count, long first) {
+        logThrottle.log(
+                LOG.atWarn(),
+                "{}: share group {} cannot keep {} failed jobs from offset {} on, because their records were deleted",
+                source.name(),
+                groupId,
+                count,
+                first);
     }
 
     /** Whether reading the records could hold an event loop for long. */

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.OffsetForLeaderEpochRequest;
 import io.flotilla.wire.message.OffsetForLeaderEpochResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -176,7 +177,10 @@ class PositionHandlersTest {
                         topic, List.of(new DeleteRecordsRequest.Partition(partition, offset)))))
                 .timeoutMs(1000)
                 .build();
-        DeleteRecordsHandler handler = new DeleteRecordsHandler(TestClient.partitions(cluster, leader), cluster.loop);
+        DeleteRecordsHandler handler = new DeleteRecordsHandler(
+                TestClient.partitions(cluster, leader),
+                (_, _, _) -> CompletableFuture.completedFuture(Set.of()),
+                cluster.loop);
         CompletableFuture<DeleteRecordsResponse> answer = client.ask(handler, 2, request);
         cluster.await(answer::isDone);
         return answer.join().topics().get(0).partitions().get(0);

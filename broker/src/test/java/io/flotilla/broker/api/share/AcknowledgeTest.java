@@ -87,6 +87,17 @@ final class AcknowledgeTest extends ShareFixture {
     }
 
     @Test
+    void aCoordinatorThatFailsUnexpectedlyCountsAsAway() {
+        Member member = holding(1);
+        store.hold();
+        var answer = member.send(0, 0, ACCEPT);
+        store.resume(Fate.BROKEN);
+
+        assertThat(member.fetch()).containsExactly("0-0#1");
+        assertThat(error(answer)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    @Test
     void aDeposedLeaderDoesNotSendWhatWasAcceptedAtItsSuccessor() {
         Member stale = holding(1);
         produce(1);
@@ -183,11 +194,12 @@ final class AcknowledgeTest extends ShareFixture {
         assertThat(new Member(next).fetch()).isEmpty();
         deadLettersFail = false;
         cluster.await(() -> store.state(KEY).startOffset() == 2);
-        assertThat(deadLetters).containsExactly(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
+        assertThat(deadLetters).containsExactlyInAnyOrder(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
     }
 
     @Test
-    void withoutANamedTopicOnlyAnExhaustedRecordGetsALetter() {
+    void aGroupThatKeepsOnlyExhaustedRecordsDiscardsRejectedOnes() {
+        config.put("share.dead.letters.keep", "exhausted");
         config.put("share.delivery.count.limit", "2");
         Member member = holding(2);
         member.acknowledge(0, 1, RELEASE);
@@ -287,7 +299,7 @@ final class AcknowledgeTest extends ShareFixture {
 
         metadataUnreachable = false;
         cluster.await(() -> store.state(KEY).startOffset() == 2 && blocked().isEmpty());
-        assertThat(deadLetters).containsExactly(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
+        assertThat(deadLetters).containsExactlyInAnyOrder(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
     }
 
     @Test

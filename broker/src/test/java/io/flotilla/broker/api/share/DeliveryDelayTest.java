@@ -4,6 +4,7 @@ import static io.flotilla.broker.share.Acknowledgement.Type.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Batches;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,9 +103,11 @@ final class DeliveryDelayTest extends ShareFixture {
     }
 
     @Test
-    void aDelayAsLongAsTheRetentionIsReported() {
+    void aDelayIsReportedOnlyIfRetentionWouldNotWaitForIt() {
         assertThat(counts().retentionTooShort()).isFalse();
         config.put(DELAY, String.valueOf(cluster.replica(leader).config().retentionMs()));
+        assertThat(counts().retentionTooShort()).isFalse();
+        cluster.changeSettings(Map.of("retention.hold.ms", "0"));
         assertThat(counts().retentionTooShort()).isTrue();
     }
 }

@@ -23,7 +23,9 @@ final class MemoryStateStore implements ShareStateStore {
     enum Fate {
         COMMITTED,
         COMMITTED_WITHOUT_ANSWER,
-        LOST
+        LOST,
+        /** The coordinator fails unexpectedly. */
+        BROKEN
     }
 
     @Override
@@ -42,6 +44,10 @@ final class MemoryStateStore implements ShareStateStore {
     private void end(ShareKey key, int epoch, ShareState state, Fate fate, CompletableFuture<Void> done) {
         if (epochs.get(key) != epoch) {
             done.completeExceptionally(new CoordinatorException(ErrorCode.FENCED_STATE_EPOCH, "fenced"));
+            return;
+        }
+        if (fate == Fate.BROKEN) {
+            done.completeExceptionally(new CoordinatorException(ErrorCode.UNKNOWN_SERVER_ERROR, "broken"));
             return;
         }
         if (fate != Fate.LOST) {

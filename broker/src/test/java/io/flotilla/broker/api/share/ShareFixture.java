@@ -81,6 +81,7 @@ abstract class ShareFixture {
 
     boolean metadataUnreachable;
     boolean deadLettersFail;
+    String failingTopic = "";
     int shareVersion = 1;
     int leader;
 
@@ -134,7 +135,7 @@ abstract class ShareFixture {
     }
 
     private CompletionStage<Integer> writeDeadLetters(List<DeadLetter> letters, String topic) {
-        if (deadLettersFail) {
+        if (deadLettersFail || topic.equals(failingTopic)) {
             return CompletableFuture.failedFuture(new IllegalStateException("no leader"));
         }
         if (letters.stream().anyMatch(letter -> refusedLetters.contains(letter.offset()))) {

@@ -13,6 +13,7 @@ import io.flotilla.client.backup.LostStore;
 import io.flotilla.client.backup.TopicBackup;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.text.Amounts;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -60,7 +61,11 @@ public final class BackupCommand implements Runnable {
     @Command(name = "verify", description = "Read and check all that a restore would read. Exits 1 if it would fail.")
     void verify(
             @Mixin BootstrapOption cluster,
-            @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Read only this topic's records.") @Nullable
+            @Parameters(
+                            paramLabel = "TOPIC",
+                            arity = "0..1",
+                            description = "Read only this topic's records and dead letters.")
+                    @Nullable
                     String topic,
             @Option(names = "--json", description = Json.HELP) boolean json) {
         Result result = check(cluster, topic);
@@ -123,7 +128,7 @@ public final class BackupCommand implements Runnable {
                 // Tells a missing right from a missing topic.
                 new Topics(client).describe(topic);
             }
-            List<TopicBackup> topics = topic == null ? backup.savedTopics() : List.of(saved(backup, topic));
+            List<TopicBackup> topics = topic == null ? backup.savedTopics() : withLetters(backup, saved(backup, topic));
             return new BackupVerification(
                             client,
                             topics,
@@ -134,6 +139,13 @@ public final class BackupCommand implements Runnable {
                     .lacking(topic == null ? backup.overlookedTopics() : List.of())
                     .run(!backup.limited(), topic == null ? backup.unsavedWithObjects() : List.of());
         }
+    }
+
+    private static List<TopicBackup> withLetters(ClusterBackup backup, TopicBackup source) {
+        return backup.topics().stream()
+                .filter(topic -> topic.equals(source)
+                        || BuiltInDeadLetterTopic.sourceOrSelf(topic.name()).equals(source.name()))
+                .toList();
     }
 
     private static TopicBackup saved(ClusterBackup backup, String name) {

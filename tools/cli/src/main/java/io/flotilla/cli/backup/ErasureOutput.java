@@ -49,6 +49,16 @@ final class ErasureOutput {
     }
 
     private static String describe(Remnant remnant) {
+        if (remnant.reason().equals(ErasureReport.DEAD_LETTERS)) {
+            return "%s: deleted records, such as those below offset %d of partition %d, stay in %s of %s: %s"
+                    .formatted(
+                            remnant.topic(),
+                            remnant.logStartOffset(),
+                            remnant.partition(),
+                            Amounts.count(remnant.objects(), "dead letter"),
+                            remnant.key(),
+                            remnant.description());
+        }
         return "%s-%d: deleted records below offset %d stay in %s %s, such as %s: %s"
                 .formatted(
                         remnant.topic(),

@@ -125,7 +125,7 @@ final class TopicRestoreCommand implements Runnable {
             return rescue(
                     new Rescue(restore, newName, withDeleted, limit(RETENTION_MS), limit(RETENTION_BYTES)), topic);
         }
-        List<Topic> topics = saved.choose(topic, options.from());
+        List<Topic> topics = saved.withDeadLetters(saved.choose(topic, options.from()));
         RestoreGuard guard = new RestoreGuard(
                 restore,
                 all ? RestoreGuard.Scope.ALL_TOPICS : RestoreGuard.Scope.ONE_TOPIC,

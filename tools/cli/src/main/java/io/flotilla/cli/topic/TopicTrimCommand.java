@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
         name = "trim",
         description = {
             "Delete a topic's oldest records for good.",
-            "First moves the groups that it passes to the first kept record, and pauses running ones for that. If a group cannot move, nothing is deleted."
+            "First moves the groups that it passes to the first kept record, and pauses running ones for that. If a group cannot move, nothing is deleted.",
+            "Also erases the records' copies in built-in dead-letter topics."
         })
 final class TopicTrimCommand implements Runnable {
     @Spec
@@ -67,6 +68,11 @@ final class TopicTrimCommand implements Runnable {
                     "Move no group. By default, a consumer whose offset is deleted then skips the kept records too.")
     private boolean ignoresGroups;
 
+    @Option(
+            names = "--discard-dead-letters",
+            description = "Go on if erasing the records' dead letters also discards those of other records.")
+    private boolean discardsLetters;
+
     @Mixin
     private PauseWaitOption waitOption;
 
@@ -89,7 +95,8 @@ final class TopicTrimCommand implements Runnable {
         GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
             Trim planned = Trim.plan(client, new Topics(client).partitions(topic, partitions), position());
-            Trim trim = ignoresGroups ? planned.ignoringGroups() : planned;
+            Trim chosen = ignoresGroups ? planned.ignoringGroups() : planned;
+            Trim trim = discardsLetters ? chosen.discardingLetters() : chosen;
             new HoldWarnings(client, topic, spec).ofTrim(trim.steps());
             confirm(cluster.confirmation(client), trim.preview(TimeArgument.LOCAL));
             print(trim.steps(), dryRun ? 0 : trim.apply(wait));

@@ -225,7 +225,7 @@ public final class BrokerConnection implements AutoCloseable {
     }
 
     /** Whether the broker's release knows a format version, whatever the cluster's level. */
-    boolean supportsFormat(int version) {
+    public boolean supportsFormat(int version) {
         return versions.supports(ClusterFormat.FEATURE, version);
     }
 

@@ -9,7 +9,6 @@ import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.PassedGroups;
 import io.flotilla.client.preview.Preview;
-import io.flotilla.client.topics.FailedJobs;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -31,23 +29,30 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The deletion of partitions' oldest records: planned, but not yet done. It moves the groups that it passes, or deletes nothing. Failures
+ * The deletion of partitions' oldest records: planned, but not yet done. It moves the groups that it passes, or deletes nothing, and it
+ * erases those records' dead letters. Failures
  * are {@link ClientException}s. For one thread.
  */
 public final class Trim {
     private static final String POLICY = "cleanup.policy";
     private static final String PROTECTION = "deletion.protection";
 
+    /** A running queue may write further letters while the trim erases them. */
+    private static final int MAX_ERASURES = 5;
+
     private final KafkaClient client;
     private final Position before;
-    private final boolean movesGroups;
+    private boolean movesGroups = true;
+    private boolean discardsOtherLetters;
     private final SortedMap<TopicPartition, Step> steps = new TreeMap<>();
+
+    /** By partition, the offset below which all is to go. It may lie below the log start, where only dead letters remain. */
+    private final Map<Integer, Long> below = new TreeMap<>();
 
     /** A partition's first offset now and afterwards; the second is never lower. */
     public record Step(TopicPartition partition, long start, long newStart) {}
 
-    private Trim(KafkaClient client, Position before, boolean movesGroups) {
-        this.movesGroups = movesGroups;
+    private Trim(KafkaClient client, Position before) {
         this.before = before;
         this.client = client;
     }
@@ -56,10 +61,13 @@ public final class Trim {
     public static Trim plan(KafkaClient client, Collection<TopicPartition> partitions, Position before) {
         Offsets offsets = new Offsets(client);
         SortedMap<TopicPartition, Long> targets = offsets.at(partitions, before);
-        Trim trim = new Trim(client, before, true);
-        offsets.at(partitions, new Position.Start())
-                .forEach((partition, start) -> trim.steps.put(
-                        partition, new Step(partition, start, targets.merge(partition, start, Math::max))));
+        Trim trim = new Trim(client, before);
+        offsets.at(partitions, new Position.Start()).forEach((partition, start) -> {
+            long target = targets.getOrDefault(partition, start);
+            // If no record is older than a time, the expired ones may not be either.
+            trim.below.put(partition.partition(), before instanceof Position.Time && target <= start ? 0 : target);
+            trim.steps.put(partition, new Step(partition, start, targets.merge(partition, start, Math::max)));
+        });
         if (before instanceof Position.Offset) {
             offsets.checkRange(targets);
         }
@@ -76,19 +84,44 @@ public final class Trim {
      * @param previewed the new start of each partition in that preview; the others keep all their records
      */
     public Trim limitedTo(Map<TopicPartition, Long> previewed) {
-        Trim limited = new Trim(client, before, movesGroups);
+        Trim limited = copy();
         steps.forEach((partition, step) -> {
             long newStart = Math.min(step.newStart(), previewed.getOrDefault(partition, 0L));
             limited.steps.put(partition, new Step(partition, step.start(), Math.max(step.start(), newStart)));
+            limited.below.merge(partition.partition(), newStart, Math::min);
         });
         return limited;
     }
 
     /** Returns this trim without the moves. A group that it passes then follows its consumers' {@code auto.offset.reset}. */
     public Trim ignoringGroups() {
-        Trim ignoring = new Trim(client, before, false);
-        ignoring.steps.putAll(steps);
+        Trim ignoring = copy();
+        ignoring.movesGroups = false;
         return ignoring;
+    }
+
+    /** Returns this trim with the consent to discard other records' dead letters, where they precede those of its own records. */
+    public Trim discardingLetters() {
+        Trim discarding = copy();
+        discarding.discardsOtherLetters = true;
+        return discarding;
+    }
+
+    private Trim copy() {
+        Trim copy = new Trim(client, before);
+        copy.movesGroups = movesGroups;
+        copy.discardsOtherLetters = discardsOtherLetters;
+        copy.steps.putAll(steps);
+        copy.below.putAll(below);
+        return copy;
+    }
+
+    private TrimmedLetters letters() {
+        TrimmedLetters letters = new TrimmedLetters(client, topic(), below);
+        if (!discardsOtherLetters) {
+            letters.requireNoOtherLoss();
+        }
+        return letters;
     }
 
     /**
@@ -109,21 +142,19 @@ public final class Trim {
             deleted += step.newStart() - step.start();
             total += ends.getOrDefault(step.partition(), step.newStart()) - step.start();
         }
+        Preview letters = letters().preview();
         if (deleted == 0) {
-            return Preview.HARMLESS.withTime(before, clock);
+            return letters.withTime(before, clock);
         }
         String where = Amounts.count(steps.size(), "partition") + " of topic " + topic;
         Preview preview = Preview.of("The trim deletes about %s of %s records in %s."
                         .formatted(Amounts.number(deleted), Amounts.number(total), where))
                 .withTime(before, clock)
+                .and(letters)
                 .and(previewGroups());
         if (settings.isEmpty()) {
             preview = preview.withNote("The topic's settings could not be read. "
                     + "Brokers refuse the trim if the topic is protected or only compacted.");
-        }
-        for (FailedJobs jobs : FailedJobs.of(client, Set.of(topic))) {
-            preview = preview.withNote(jobs.describe() + ". The trim leaves their copies in "
-                    + jobs.topic().name() + ".");
         }
         return deleted < total ? preview : preview.withAlarm("The trim empties " + where + ".");
     }
@@ -150,9 +181,37 @@ public final class Trim {
      * @return how many groups it moved
      */
     public int apply(GroupPause.Wait wait) {
+        TrimmedLetters letters = letters();
         int moved = movesGroups && !newStarts().isEmpty() ? moveGroups(wait) : 0;
-        deleteRecords();
-        return moved;
+        for (int erasures = 1; ; erasures++) {
+            erase(letters);
+            try {
+                deleteRecords();
+                return moved;
+            } catch (ClientException e) {
+                if (e.error() != ErrorCode.POLICY_VIOLATION || erasures == MAX_ERASURES) {
+                    throw e;
+                }
+                letters = letters();
+                if (letters.isEmpty()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void erase(TrimmedLetters letters) {
+        if (!letters.isEmpty()) {
+            requireAllowed();
+            letters.newStarts()
+                    .forEach((partition, start) -> plan(client, List.of(partition), new Position.Offset(start))
+                            .deleteRecords());
+        }
+    }
+
+    /** Deletes nothing, but brokers refuse it if the user or the topic's settings rule out a trim. */
+    private void requireAllowed() {
+        deleteBefore(_ -> 0);
     }
 
     private int moveGroups(GroupPause.Wait wait) {
@@ -161,8 +220,7 @@ public final class Trim {
         if (passed.isEmpty()) {
             return 0;
         }
-        // This deletes nothing, but brokers refuse it if they would refuse the trim. No group may move then.
-        deleteBefore(Step::start);
+        requireAllowed();
         return beforeDeletion(() -> passed.move(wait));
     }
 
@@ -192,9 +250,9 @@ public final class Trim {
         return steps.firstKey().topic();
     }
 
-    /** Deletes the records for good, and moves no group. */
+    /** Deletes the records for good, and neither moves a group nor erases a dead letter. */
     public void deleteRecords() {
-        deleteBefore(Step::newStart);
+        deleteBefore(step -> below.getOrDefault(step.partition().partition(), 0L));
     }
 
     private void deleteBefore(ToLongFunction<Step> offset) {
@@ -224,11 +282,11 @@ public final class Trim {
         }
     }
 
-    /** The response has no message, and one code for both causes. */
+    /** The response has no message, and one code for all causes. */
     private String whyForbidden(String topic) {
         return obstacle(topic, settings(topic))
                 .orElse(
-                        "the topic's cleanup.policy must include delete, and the topic must not be protected against deletion; "
+                        "the records must have no dead letters, the topic's cleanup.policy must include delete, and the topic must not be protected against deletion; "
                                 + howToUnprotect(topic));
     }
 

@@ -5,6 +5,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreClusterResponse;
@@ -135,7 +136,9 @@ public final class ClusterRestore {
     /** Returns false if the topic exists. */
     private boolean create(RestoreClusterResponse.Topic topic) {
         Map<String, String> configs = new TreeMap<>();
-        topic.configs().forEach(config -> configs.put(config.name(), config.value()));
+        if (!BuiltInDeadLetterTopic.includes(topic.name())) {
+            topic.configs().forEach(config -> configs.put(config.name(), config.value()));
+        }
         int factor = Objects.requireNonNullElse(restore.options.replicationFactor(), topic.replicationFactor());
         try {
             new Topics(client).create(topic.name(), topic.partitions(), factor, configs, restore.isDryRun());

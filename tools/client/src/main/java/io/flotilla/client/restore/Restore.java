@@ -7,6 +7,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RestoreSchemasRequest;
@@ -18,6 +19,7 @@ import io.flotilla.wire.message.RestoreTopicResponse.Partition;
 import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -208,12 +210,19 @@ public final class Restore {
     /** Creates the topics, and gives groups the offsets that they lack. Restore the {@link #schemas} first. */
     public List<Result> topics(List<Topic> topics) {
         List<Result> results = new ArrayList<>();
-        for (Topic topic : topics) {
-            if (!SavedTopics.isSchemas(topic)) {
+        Set<String> lacking = topics.stream().map(Topic::name).collect(Collectors.toCollection(HashSet::new));
+        // Dead letters wait for their source, or they could join another topic of its name.
+        Comparator<Topic> sourcesFirst = Comparator.comparing(topic -> BuiltInDeadLetterTopic.includes(topic.name()));
+        for (Topic topic : topics.stream().sorted(sourcesFirst).toList()) {
+            String source = BuiltInDeadLetterTopic.sourceOrSelf(topic.name());
+            if (!SavedTopics.isSchemas(topic) && (source.equals(topic.name()) || !lacking.contains(source))) {
                 showStep(
                         (double) results.size() / topics.size(),
                         (dryRun ? "reading topic " : "restoring topic ") + topic.name());
-                attempt(() -> results.add(restore(topic)));
+                attempt(() -> {
+                    results.add(restore(topic));
+                    lacking.remove(topic.name());
+                });
             }
         }
         return results;

@@ -3,6 +3,7 @@ package io.flotilla.client.restore;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.BuiltInDeadLetterTopic;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Cluster;
@@ -34,6 +35,9 @@ public record SavedTopics(
     static final String SCHEMAS = "_schemas";
 
     private static final int MAX_NAMES = 5;
+
+    /** The store's marks for a topic and for its dead letters are this close, unless they were deleted apart. */
+    private static final long SAME_DELETION_MS = 60_000;
 
     /** Lists it all for an administrator. Other users must give a name, and get only this cluster's topics with that name. */
     public static SavedTopics read(KafkaClient client, @Nullable String name) {
@@ -119,6 +123,40 @@ public record SavedTopics(
                     .forEach(topic -> best.putIfAbsent(topic.name(), topic));
         }
         return List.copyOf(best.values());
+    }
+
+    /** Adds the built-in dead-letter topics that belonged to the chosen topics, and not to others of their names. */
+    public List<Topic> withDeadLetters(List<Topic> chosen) {
+        Map<String, Topic> byName = new LinkedHashMap<>();
+        chosen.forEach(topic -> byName.put(topic.name(), topic));
+        List<Topic> letters = topics.stream()
+                .filter(topic -> BuiltInDeadLetterTopic.parse(topic.name())
+                        .map(builtIn -> byName.get(builtIn.source()))
+                        .filter(source -> belongsTo(topic, source))
+                        .isPresent())
+                .toList();
+        newestByName(letters).forEach(topic -> byName.putIfAbsent(topic.name(), topic));
+        return List.copyOf(byName.values());
+    }
+
+    private boolean belongsTo(Topic letters, Topic source) {
+        long nowMs = System.currentTimeMillis();
+        long gapMs = deletionGapMs(letters, source, nowMs);
+        return gapMs <= SAME_DELETION_MS
+                && topics.stream()
+                        .noneMatch(other ->
+                                other.name().equals(source.name()) && deletionGapMs(letters, other, nowMs) < gapMs);
+    }
+
+    private static long deletionGapMs(Topic one, Topic other, long nowMs) {
+        return Source.of(one).equals(Source.of(other)) && isDeleted(one) == isDeleted(other)
+                ? Math.abs(deletedMs(one, nowMs) - deletedMs(other, nowMs))
+                : Long.MAX_VALUE;
+    }
+
+    /** A topic that was deleted a moment ago has no mark yet. */
+    private static long deletedMs(Topic topic, long nowMs) {
+        return topic.own() && topic.deletedMs() == 0 ? nowMs : topic.deletedMs();
     }
 
     /** A restore writes the schemas again, so their times say nothing. */

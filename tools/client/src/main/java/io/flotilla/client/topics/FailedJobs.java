@@ -45,6 +45,9 @@ public record FailedJobs(BuiltInDeadLetterTopic topic, long count) {
     /** Returns a sentence without its period. */
     public String describe() {
         return "Share group %s keeps %s of topic %s"
-                .formatted(topic.group(), Amounts.count(count, "failed job"), topic.source());
+                .formatted(
+                        topic.group(),
+                        Amounts.count(count, topic.rejected() ? "rejected job" : "failed job"),
+                        topic.source());
     }
 }
