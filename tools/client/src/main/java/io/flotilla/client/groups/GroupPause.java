@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ public final class GroupPause {
     private static final String PAUSED = "paused";
     private static final String PAUSED_UNTIL = "paused.until.ms";
     private static final long POLL_MS = 250;
+    private static final int MAX_PAUSE_ATTEMPTS = 5;
 
     /** How long a group stays paused after its live seek was interrupted. */
     private static final long LEASE_MS = 60_000;
@@ -73,12 +75,18 @@ public final class GroupPause {
                 .orElse(status.indefinite() ? "The group is paused." : "The group is paused for a live seek.");
     }
 
-    /** Returns what a pause cannot promise for a group without members, whose kind of application is unknown. */
+    /** Returns what a pause cannot promise: for a group without members, whose kind of application is unknown, or without offsets. */
     public static Optional<String> caution(Group group) {
-        return group.members().isEmpty() && group.type() != GroupType.SHARE
+        if (group.type() == GroupType.SHARE) {
+            return Optional.empty();
+        }
+        return group.members().isEmpty()
                 ? Optional.of("It has no members. The pause stops plain consumers that join, but not Kafka Streams"
                         + " or a consumer that assigns its own partitions.")
-                : Optional.empty();
+                : LagNotes.note(
+                        group,
+                        each -> each.offset() == null && !Objects.equals(each.start(), each.end()),
+                        "It has committed nothing in %s, so it may repeat records there when it resumes.");
     }
 
     /** Returns whether a pause stops the group, as far as its coordinator says. */
@@ -122,17 +130,27 @@ public final class GroupPause {
                 : new UncommittedPartitions(client, group).preview(moved);
     }
 
-    /** Starts a pause that lasts until {@link #resume}. First gives the group an offset wherever it has none. */
+    /** Starts a pause that lasts until {@link #resume}. First gives the group a start wherever it has no offset. */
     public void start() {
-        commitMissingOffsets(pausableStatus());
-        set(PAUSED, "true");
+        begin(pausableStatus(), () -> set(PAUSED, "true"));
     }
 
-    /** Comes before the pause, so that the group also skips nothing if this process dies or gives up. */
-    private void commitMissingOffsets(DescribeGroupPauseResponse status) {
-        if (!status.paused()) {
-            uncommitted = new UncommittedPartitions(client, new Groups(client).describe(id));
-            uncommitted.commitStarts();
+    /** The starts come before the pause, so that the group also skips nothing if this process dies or gives up. */
+    private void begin(DescribeGroupPauseResponse status, Runnable pause) {
+        for (int attempt = 1; ; attempt++) {
+            if (!status.paused()) {
+                uncommitted = new UncommittedPartitions(client, new Groups(client).describe(id));
+                uncommitted.setStarts();
+            }
+            try {
+                pause.run();
+                return;
+            } catch (ClientException e) {
+                // A member that has just got a partition has used up its start, so the broker refuses the pause.
+                if (e.error() != ErrorCode.POLICY_VIOLATION || attempt == MAX_PAUSE_ATTEMPTS) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -165,7 +183,7 @@ public final class GroupPause {
             if (awaited.isEmpty()) {
                 if (uncommitted != null) {
                     // A transaction that held a partition's only offset may have aborted.
-                    uncommitted.commitStarts();
+                    uncommitted.setStarts();
                 }
                 return;
             }
@@ -183,9 +201,8 @@ public final class GroupPause {
     /** Makes a change while no member reads. The pause is a lease, so it ends even if this process dies. */
     <T> T during(Wait wait, Supplier<T> change) {
         DescribeGroupPauseResponse before = pausableStatus();
-        commitMissingOffsets(before);
         try (Lease lease = new Lease()) {
-            lease.renew(before);
+            begin(before, () -> lease.renew(before));
             while (true) {
                 await(wait, lease::renew, "its committed offsets are unchanged");
                 try {
@@ -298,17 +315,21 @@ public final class GroupPause {
     private final class Lease implements AutoCloseable {
         private long untilMs;
 
+        /** Also after a request that failed, which may yet have taken effect. */
+        private boolean isRequested;
+
         void renew(DescribeGroupPauseResponse status) {
             if (!status.indefinite() && untilMs - status.nowMs() < LEASE_MS * 3 / 4) {
+                isRequested = true;
+                set(PAUSED_UNTIL, Long.toString(status.nowMs() + LEASE_MS));
                 untilMs = status.nowMs() + LEASE_MS;
-                set(PAUSED_UNTIL, Long.toString(untilMs));
             }
         }
 
         @Override
         public void close() {
             try {
-                if (untilMs > 0) {
+                if (isRequested) {
                     reset(PAUSED_UNTIL);
                 }
             } catch (ClientException e) {

@@ -41,7 +41,8 @@ final class LagNotes {
         return progress.lag() != null && progress.lag() > 0;
     }
 
-    private static Optional<String> note(Group group, Predicate<Progress> applies, String sentence) {
+    /** Puts the names of the partitions that a sentence applies to into it. Empty if there are none. */
+    static Optional<String> note(Group group, Predicate<Progress> applies, String sentence) {
         List<String> names = group.partitions().stream()
                 .filter(applies)
                 .map(progress -> progress.partition().toString())

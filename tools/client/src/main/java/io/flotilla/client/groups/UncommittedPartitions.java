@@ -86,8 +86,8 @@ final class UncommittedPartitions {
                                 "To start elsewhere, pause the group, and seek those partitions before you resume it.");
     }
 
-    /** Commits each partition's start, unless the group has an offset there by now. */
-    void commitStarts() {
+    /** Makes the group start at each partition's oldest record, unless it has an offset there by now. */
+    void setStarts() {
         if (starts.isEmpty()) {
             return;
         }
