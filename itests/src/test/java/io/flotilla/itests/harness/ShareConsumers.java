@@ -28,22 +28,27 @@ public record ShareConsumers(Clients clients, String group, String topic) {
     }
 
     public KafkaShareConsumer<String, String> join() {
-        KafkaShareConsumer<String, String> consumer = new KafkaShareConsumer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        clients.bootstrap(),
-                        "group.id",
-                        group,
-                        "share.acknowledgement.mode",
-                        "explicit",
-                        "share.acquire.mode",
-                        "record_limit",
-                        "max.poll.records",
-                        20,
-                        "fetch.max.wait.ms",
-                        100),
-                new StringDeserializer(),
-                new StringDeserializer());
+        return join(Map.of());
+    }
+
+    /** Joins with further settings of the client. */
+    public KafkaShareConsumer<String, String> join(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(Map.of(
+                "bootstrap.servers",
+                clients.bootstrap(),
+                "group.id",
+                group,
+                "share.acknowledgement.mode",
+                "explicit",
+                "share.acquire.mode",
+                "record_limit",
+                "max.poll.records",
+                20,
+                "fetch.max.wait.ms",
+                100));
+        all.putAll(settings);
+        KafkaShareConsumer<String, String> consumer =
+                new KafkaShareConsumer<>(all, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(topic));
         return consumer;
     }
