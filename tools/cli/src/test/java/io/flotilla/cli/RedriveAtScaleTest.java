@@ -3,11 +3,15 @@ package io.flotilla.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.deletion.Trim;
 import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.Redrive;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
+import io.flotilla.client.topics.Offsets;
 import io.flotilla.testing.Await;
 import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.record.Compression;
@@ -18,8 +22,10 @@ import io.netty.buffer.Unpooled;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -150,6 +156,42 @@ class RedriveAtScaleTest {
         assertThat(succeeds("group redrive @ --yes")).contains("Sent 0 jobs");
         assertThat(stored("@")).hasSize(2);
         assertThat(stored("__dlq.@..@")).isEmpty();
+    }
+
+    @Test
+    void sentLettersDoNotKeepAQueueAtItsBound() {
+        succeeds("topic create @ -p 1 -c retention.bytes=1000000 -c max.message.bytes=4000000");
+        succeeds("group alter @ -c share.delivery.count.limit=2");
+        succeeds("group seek @ --create share --topic @ --to-start");
+        byte[] noise = new byte[1_500_000];
+        new Random(1).nextBytes(noise);
+        produce("@", Stream.of(new NewRecord(null, Base64.getEncoder().encode(noise), List.of(), 0, null)));
+        work(2, offset -> AcknowledgeType.RELEASE);
+        awaitLetters();
+        // The start offset now stays at the job of the letter that fills the topic.
+        succeeds("group seek @ --to-start");
+        work(2, offset -> AcknowledgeType.RELEASE);
+        Await.until("the queue is blocked", () -> succeeds("group describe @").contains("is blocked"));
+
+        assertThat(succeeds("group redrive @ --yes")).contains("Sent 1 job");
+
+        assertThat(new Offsets(client)
+                        .at(List.of(new TopicPartition("__dlq." + name + ".." + name, 0)), new Position.Start()))
+                .containsValue(1L);
+    }
+
+    @Test
+    void aRejectedJobThatItsTopicHasLostDoesNotFailTheRedrive() {
+        succeeds("topic create @ -p 1");
+        succeeds("group seek @ --create share --topic @ --to-start");
+        produce("@", Stream.of(new Job(0, 0, 0).record(), new Job(0, 1, 0).record()));
+        work(2, offset -> AcknowledgeType.REJECT);
+        Await.until("both have letters", () -> succeeds("group explain @").contains("The workers rejected 2"));
+        Trim.plan(client, List.of(new TopicPartition(name, 0)), new Position.Offset(1))
+                .deleteRecords();
+
+        assertThat(succeeds("group redrive @ --yes")).contains("Skipped: 1 rejected job", "Sent 1 job");
+        assertThat(stored("@")).containsExactly("0@1", "0@1");
     }
 
     /** The letters take turns among the partitions, which is the worst order for the originals. */
