@@ -29,6 +29,8 @@ final class Group {
     String protocol = "range";
     /** The id of a member that is gone. */
     String formerId = "nobody";
+    /** Whether a member has ever joined, so that Flotilla knows where the group starts. */
+    boolean wasJoined;
     /** Whether members have passed partitions on, so that an earlier epoch's worth depends on the assignor. */
     boolean wasShared;
     /** Whether the brokers have raised the group epoch at different times, as they do on purpose. */
@@ -63,6 +65,7 @@ final class Group {
         remove(member.role);
         topology = joined == type ? topology : null;
         type = joined;
+        wasJoined = true;
         members.put(member.role, member);
         wasShared |= members.size() > 1 || member.instanceId != null;
     }

@@ -100,9 +100,10 @@ final class OffsetSteps {
         int version = client.version(ApiKeys.OFFSET_FETCH);
         var request = new OffsetFetchRequestData().setRequireStable(dice.chance(50) && version >= 7);
         if (version >= 8) {
-            request.setGroups(Groups.of(client).some(type).stream()
-                    .map(group -> asked(client, group, version))
-                    .toList());
+            List<Group> groups = Groups.of(client).some(type);
+            client.conditionOnRepeats(Groups.ids(groups), "a group twice");
+            request.setGroups(
+                    groups.stream().map(group -> asked(client, group, version)).toList());
         } else {
             var group = asked(client, Groups.of(client).any(type), version);
             request.setGroupId(group.groupId())
@@ -123,6 +124,8 @@ final class OffsetSteps {
         Topics topics = Topics.of(client);
         client.condition(group.overtaken, "a plain commit after a transactional one");
         client.condition(topics.grown, "a topic has grown");
+        client.condition(group.wasJoined, "a member has joined");
+        client.condition(topics.trimmed, "after DeleteRecords");
         var asked = new OffsetFetchRequestGroup().setGroupId(group.id).setTopics(null);
         if (dice.chance(50)) {
             Identity sender = group.sender(dice);

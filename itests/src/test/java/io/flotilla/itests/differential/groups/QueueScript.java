@@ -35,6 +35,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 final class QueueScript {
     private static final byte ACCEPT = 1;
     private static final byte RELEASE = 2;
+    private static final byte REJECT = 3;
     private static final byte RENEW = 4;
     private static final int CLOSE = -1;
     private static final String UNKNOWN_TOPIC = "an unknown topic id";
@@ -274,8 +275,9 @@ final class QueueScript {
         return ranges.stream().anyMatch(range -> range.types().contains(RENEW));
     }
 
-    private static void settle(Session session, short error, List<Range> ranges) {
+    private void settle(Session session, short error, List<Range> ranges) {
         for (Range range : error == 0 ? ranges : List.<Range>of()) {
+            client.condition(range.types().contains(REJECT), "a record was rejected");
             for (long offset = range.first(); offset <= range.last(); offset++) {
                 if (range.types().get(range.types().size() == 1 ? 0 : (int) (offset - range.first())) != RENEW) {
                     session.held.remove(offset);

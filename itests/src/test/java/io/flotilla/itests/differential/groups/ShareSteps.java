@@ -158,6 +158,7 @@ final class ShareSteps {
             }
             request.groups().add(asked);
         }
+        client.condition(groups.stream().anyMatch(group -> group.wasJoined), "a member has joined");
         client.condition(groups.stream().anyMatch(group -> group.id.isEmpty()), "the empty group id");
         client.start(request, client.version(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS))
                 .masking(Masks::defaultEpochs)

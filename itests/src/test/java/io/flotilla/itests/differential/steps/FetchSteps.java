@@ -33,10 +33,6 @@ public final class FetchSteps implements Family {
         int version;
     }
 
-    private static final class Deletions {
-        boolean any;
-    }
-
     @Override
     public String name() {
         return "fetch";
@@ -210,7 +206,7 @@ public final class FetchSteps implements Family {
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(partition -> partition.timestamp() == -3);
         client.condition(largest, "the largest timestamp");
-        client.condition(client.state(Deletions.class, Deletions::new).any, "after DeleteRecords");
+        client.condition(Topics.of(client).trimmed, "after DeleteRecords");
         client.anyUser().send(request);
     }
 
@@ -231,7 +227,7 @@ public final class FetchSteps implements Family {
     private static void deleteRecords(Client client) {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
-        client.state(Deletions.class, Deletions::new).any = true;
+        topics.trimmed = true;
         var request = new DeleteRecordsRequestData()
                 .setTimeoutMs(TopicSteps.TIMEOUT_MS)
                 .setTopics(dice.some(() -> new DeleteRecordsRequestData.DeleteRecordsTopic()

@@ -36,6 +36,9 @@ public final class Topics {
     /** Whether a request has added partitions to a topic. */
     public boolean grown;
 
+    /** Whether a request has asked to delete records. */
+    public boolean trimmed;
+
     private Topics(Client client) {
         this.client = client;
     }
