@@ -29,6 +29,11 @@ data SavedOffsets versions 0 flexible 0+
   hasRewinds         bool  tag 1   # false from releases up to 0.4.0
   awaitsMarkers      bool  tag 2   # the rewinds also cover transactions whose markers are not saved
   position           int64 tag 3   # the coordinator's high watermark before it read them. Since format version 9
+  starts             []Start tag 4 # where groups start in partitions without an offset; only in the folders of __consumer_offsets
+    topicId          uuid
+    runs             []int64       # see StartRuns
+    shared           bool          # these are share groups
+    groups           []string      # all that have these runs
 
 # The part of the cluster metadata that does not depend on brokers.
 data SavedCluster versions 0 flexible 0+

@@ -17,6 +17,9 @@ request
       partition   int32
       offset      int64
     active        bool tag 1     # it has members at the source
+    starts        []Start tag 2  # where it starts in partitions without an offset. Since format version 10
+      topicId     uuid           # of the mirror
+      runs        []int64        # see StartRuns
     share         bool tag 9     # create it as a share group, unless it exists. It has no offsets
   rewinds         []Rewind tag 0   # a failover: all groups go back to their safe offsets in these mirrors
     topicId       uuid

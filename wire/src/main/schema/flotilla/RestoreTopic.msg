@@ -34,6 +34,8 @@ response
     shared           bool  tag 0   # the start offset of a share group; sent only on request
     repeated         int64 tag 1   # how many offsets the group processes again
     skipped          int64 tag 2   # how many more it should, which were deleted
+    starts           []int64 tag 3 # the entry is no offset, but the first of these StartRuns
+    startsOf         string? = null tag 4  # the same, with the starts of this group, whose id sorts earlier
   offsetProblems     []string tag 10  # saved offsets that cannot be read
   cutMs              int64 tag 11  # when the source took the cut that applies to the topic; 0 if none does
   givenUp            int64 tag 12  # how many saved offsets lie beyond the cut, and do not return

@@ -16,6 +16,7 @@ request
       topicId           uuid           10+ ignorable
       partitionIndexes  []int32
   requireStable         bool           7+
+  startsAsRuns          bool           7+ tag 10000 ignorable   # Flotilla's own: a listing of all topics has no entry for each start
 
 response
   throttleTimeMs              int32             3+  ignorable
@@ -27,6 +28,7 @@ response
       committedLeaderEpoch    int32             5-7 = -1 ignorable
       metadata                string?
       errorCode               int16
+    starts                    []int64           7 tag 10000 ignorable   # see StartRuns; only with startsAsRuns
   errorCode                   int16             2-7 ignorable
   groups                      []Group           8+
     groupId                   string
@@ -39,4 +41,5 @@ response
         committedLeaderEpoch  int32                 = -1
         metadata              string?
         errorCode             int16
+      starts                  []int64           tag 10000   # as above
     errorCode                 int16

@@ -244,7 +244,7 @@ public final class LostClusterSimulation {
                         new FolderWriter(0),
                         folder.prefix(),
                         newest,
-                        new SavedOffsets(saved.offsets(), saved.savedMs(), true, false, 0));
+                        new SavedOffsets(saved.offsets(), saved.savedMs(), true, false, 0, List.of()));
             }
             return true;
         });

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class CopiedOffsets {
     /** An unchanged offset is rewritten this often per retention, so that most of the retention is left when its link is deleted. */
-    private static final int RENEWALS = 8;
+    static final int RENEWALS = 8;
 
     private final Map<String, Group> groups;
     private final GroupIds ids;
@@ -71,8 +71,8 @@ final class CopiedOffsets {
      */
     Outcome<ErrorCode> copy(long round, CopyGroupOffsetsRequest.Group source) {
         Group group = groups.get(source.groupId());
-        if (isUsedHere(source.groupId())
-                || (ids.typeOf(source.groupId()) != null && !source.offsets().isEmpty())) {
+        boolean hasPositions = !source.offsets().isEmpty() || !source.starts().isEmpty();
+        if (isUsedHere(source.groupId()) || (ids.typeOf(source.groupId()) != null && hasPositions)) {
             return Outcome.read(ErrorCode.NON_EMPTY_GROUP);
         }
         MetadataImage image = metadata.get();

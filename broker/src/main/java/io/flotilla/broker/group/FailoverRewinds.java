@@ -24,18 +24,20 @@ import org.jspecify.annotations.NullMarked;
 public final class FailoverRewinds {
     private final Map<String, Group> groups;
     private final CopiedOffsets copied;
+    private final CopiedStarts starts;
 
     private record Entry(String topic, int partition, CommittedOffset newest, SafeOffset safe) {}
 
-    FailoverRewinds(Map<String, Group> groups, CopiedOffsets copied) {
+    FailoverRewinds(Map<String, Group> groups, CopiedOffsets copied, CopiedStarts starts) {
         this.groups = groups;
         this.copied = copied;
+        this.starts = starts;
     }
 
-    /** Returns the ids of the groups with offsets in these topics. */
+    /** Returns the ids of the groups with offsets or starts in these topics. */
     public List<String> groupsIn(Set<UUID> topics) {
         return groups.keySet().stream()
-                .filter(id -> entries(id, topics).findAny().isPresent())
+                .filter(id -> starts.hasPositionIn(id, topics))
                 .toList();
     }
 
@@ -67,16 +69,18 @@ public final class FailoverRewinds {
     public Outcome<Integer> rewind(String groupId, long round, Map<UUID, List<Long>> logStarts) {
         List<MachineRecord> records = copied.isUsedHere(groupId)
                 ? List.of()
-                : entries(groupId, logStarts.keySet())
-                        .flatMap(entry -> rewound(groupId, entry, round, logStarts).stream())
+                : Stream.concat(
+                                entries(groupId, logStarts.keySet())
+                                        .flatMap(entry -> rewound(groupId, entry, round, logStarts).stream()),
+                                starts.raise(groupId, logStarts).stream())
                         .toList();
         return Outcome.ofMany(records, records.size());
     }
 
     private Optional<MachineRecord> rewound(String groupId, Entry entry, long round, Map<UUID, List<Long>> logStarts) {
         UUID topicId = entry.newest().topicId();
-        List<Long> starts = logStarts.getOrDefault(topicId, List.of());
-        long start = entry.partition() < starts.size() ? starts.get(entry.partition()) : 0;
+        List<Long> kept = logStarts.getOrDefault(topicId, List.of());
+        long start = entry.partition() < kept.size() ? kept.get(entry.partition()) : 0;
         PositionEvent failover = copied.failover(
                 new TopicPartition(entry.topic(), topicId, entry.partition()), entry.safe(), start, round);
         return Optional.ofNullable(Positions.after(entry.newest(), failover))

@@ -84,6 +84,7 @@ public final class GroupMachine implements CoordinatorMachine {
     private final Offsets offsets;
     private final Pauses pauses;
     private final CopiedOffsets copied;
+    private final CopiedStarts copiedStarts;
     private final StartTable startTable;
     private final Beginnings beginnings;
     private final StartRequests starts;
@@ -134,6 +135,7 @@ public final class GroupMachine implements CoordinatorMachine {
         this.starts = new StartRequests(context, facts, startTable, derived, handed, beginnings);
         this.recovered = new RecoveredOffsets(groups, pending, plugins, timers);
         this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, recovered, plugins.metadata());
+        this.copiedStarts = new CopiedStarts(context, settings, startTable, derived);
         this.offsets = new Offsets(
                 groups,
                 ids,
@@ -264,14 +266,15 @@ public final class GroupMachine implements CoordinatorMachine {
         return history;
     }
 
-    /** Stores the offsets that a mirror link read at its source; answers NON_EMPTY_GROUP if this cluster uses the group itself. */
+    /** Stores the offsets and starts that a mirror link read at its source; answers NON_EMPTY_GROUP if this cluster uses the group itself. */
     public Outcome<ErrorCode> copyOffsets(long round, CopyGroupOffsetsRequest.Group source) {
-        return copied.copy(round, source);
+        Outcome<ErrorCode> outcome = copied.copy(round, source);
+        return outcome.response() == ErrorCode.NON_EMPTY_GROUP ? outcome : outcome.after(copiedStarts.copy(source));
     }
 
     /** Returns what a failover does with the offsets of {@link #copyOffsets}. */
     public FailoverRewinds failoverRewinds() {
-        return new FailoverRewinds(groups, copied);
+        return new FailoverRewinds(groups, copied, copiedStarts);
     }
 
     /** Whether a group has made progress at a link's source that {@link #copyOffsets} no longer takes. */
@@ -317,7 +320,14 @@ public final class GroupMachine implements CoordinatorMachine {
     /** All committed offsets and {@linkplain Starts#areListed listed} starts, by topic and partition. */
     public Outcome<SortedMap<String, SortedMap<Integer, CommittedOffset>>> fetchAll(
             String groupId, boolean requireStable) {
-        return Outcome.read(offsets.fetchAll(groupId, requireStable));
+        SortedMap<String, SortedMap<Integer, CommittedOffset>> all = offsets.committed(groupId, requireStable);
+        starts.addTo(all, groupId);
+        return Outcome.read(all);
+    }
+
+    /** Like {@link #fetchAll} without the starts, so the groups' memory bounds its size. */
+    public SortedMap<String, SortedMap<Integer, CommittedOffset>> committed(String groupId, boolean requireStable) {
+        return offsets.committed(groupId, requireStable);
     }
 
     /** Whether a group keeps its progress here, as all but share groups do. */

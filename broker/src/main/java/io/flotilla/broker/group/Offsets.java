@@ -173,10 +173,13 @@ final class Offsets {
 
     private ErrorCode checkCommit(Group group, CommitCommand command, boolean transactional) {
         GroupType type = ids.typeOf(command.groupId());
-        if (type != null && !type.commitsOffsets()) {
+        boolean setsFirstOffsets = !transactional && Pauses.setsFirstOffsets(command);
+        if (type != null
+                && !type.commitsOffsets()
+                && !(setsFirstOffsets && starts.table().isDurable())) {
             return ErrorCode.GROUP_ID_NOT_FOUND;
         }
-        if (!transactional && Pauses.setsFirstOffsets(command)) {
+        if (setsFirstOffsets) {
             return ErrorCode.NONE;
         }
         if (namesNoMember(command) && pauses.isComplete(command.groupId())) {
@@ -277,18 +280,19 @@ final class Offsets {
         return found;
     }
 
-    /** A copy of all offsets and listed starts of the group. */
-    SortedMap<String, SortedMap<Integer, CommittedOffset>> fetchAll(String groupId, boolean requireStable) {
+    /** A copy of all offsets of the group. A transaction's first offset in a partition makes the start there unstable. */
+    SortedMap<String, SortedMap<Integer, CommittedOffset>> committed(String groupId, boolean requireStable) {
         SortedMap<String, SortedMap<Integer, CommittedOffset>> all = new TreeMap<>();
         Group group = groups.get(groupId);
         if (group != null) {
             group.offsets.topics().forEach((topic, partitions) -> all.put(topic, new TreeMap<>(partitions)));
         }
-        starts.addTo(all, groupId);
         if (requireStable) {
             for (OffsetCommitKey key : pending.keys(groupId)) {
-                if (all.containsKey(key.topic())) {
-                    all.get(key.topic()).replace(key.partition(), CommittedOffset.UNSTABLE);
+                if ((group != null && group.offsets.get(key.topic(), key.partition()) != null)
+                        || starts.hasStart(groupId, key.topic(), key.partition())) {
+                    all.computeIfAbsent(key.topic(), topic -> new TreeMap<>())
+                            .put(key.partition(), CommittedOffset.UNSTABLE);
                 }
             }
         }

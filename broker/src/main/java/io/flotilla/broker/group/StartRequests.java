@@ -94,11 +94,20 @@ record StartRequests(
         for (TopicInfo topic : starts.areListed(groupId) ? starts.topics(groupId) : List.<TopicInfo>of()) {
             SortedMap<Integer, CommittedOffset> all = starts.offsets(groupId, topic);
             if (!all.isEmpty()) {
-                listing.getOrDefault(topic.name(), Collections.emptySortedMap())
-                        .forEach((partition, offset) -> all.putIfAbsent(partition, offset));
+                listing.getOrDefault(topic.name(), Collections.emptySortedMap()).forEach((partition, offset) -> {
+                    if (offset.isFor(topic.id()) || !all.containsKey(partition)) {
+                        all.put(partition, offset);
+                    }
+                });
                 listing.put(topic.name(), all);
             }
         }
+    }
+
+    boolean hasStart(String groupId, String name, int partition) {
+        TopicInfo topic = context.metadata().get().topic(name);
+        TopicStart start = topic == null ? null : starts.of(groupId, topic);
+        return start != null && start.of(partition) instanceof PartitionStart.At;
     }
 
     /**
@@ -137,7 +146,7 @@ record StartRequests(
         return start;
     }
 
-    /** Sets {@link FirstOffsets} as starts, so that a group whose consumers never commit gets them only once. */
+    /** Sets {@link FirstOffsets} as starts, so that a group whose consumers never commit gets them only once. No start moves back. */
     Outcome<List<ErrorCode>> setFirstOffsets(CommitCommand command) {
         String groupId = command.groupId();
         Map<UUID, List<OffsetToCommit>> byTopic = new LinkedHashMap<>();
@@ -174,7 +183,8 @@ record StartRequests(
         Map<Integer, PartitionStart> changes = new HashMap<>();
         for (OffsetToCommit each : offsets) {
             int partition = each.partition().partition();
-            if (each.offset() >= 0 && !hasPosition(groupId, topic, start, partition)) {
+            long lowest = start.of(partition) instanceof PartitionStart.At(long offset) ? offset : 0;
+            if (each.offset() >= lowest) {
                 changes.put(partition, new PartitionStart.At(each.offset()));
             }
         }

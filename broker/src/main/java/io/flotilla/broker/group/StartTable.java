@@ -31,6 +31,7 @@ final class StartTable {
     private static final int GROUP_BYTES = 136;
 
     private final GroupContext context;
+    private final SharedRuns sharedRuns;
 
     /** No entry is empty. */
     private final Map<String, Entry> groups = new LinkedHashMap<>();
@@ -49,6 +50,7 @@ final class StartTable {
 
     StartTable(GroupContext context) {
         this.context = context;
+        this.sharedRuns = new SharedRuns(context.heap());
     }
 
     boolean isDurable() {
@@ -73,7 +75,9 @@ final class StartTable {
 
     /** Estimates the heap that {@link #put} would add. */
     long growth(String groupId, String topic, TopicStart start) {
-        return heapBytes(topic, start) - heapBytes(topic, topics(groupId).get(topic));
+        return sharedRuns.growth(start)
+                + heapBytes(topic, start)
+                - heapBytes(topic, topics(groupId).get(topic));
     }
 
     /** Stores a start, or removes it if that is null. */
@@ -133,7 +137,12 @@ final class StartTable {
 
     private void apply(String groupId, String topic, @Nullable TopicStart start) {
         change(groupId, entry -> {
-            TopicStart before = start == null ? entry.topics.remove(topic) : entry.topics.put(topic, start);
+            TopicStart before = start == null
+                    ? entry.topics.remove(topic)
+                    : entry.topics.put(topic, sharedRuns.acquire(groupId, start));
+            if (before != null) {
+                sharedRuns.release(before);
+            }
             context.heap().add(groupId, heapBytes(topic, start) - heapBytes(topic, before));
         });
     }
@@ -149,6 +158,6 @@ final class StartTable {
     }
 
     private static long heapBytes(String topic, @Nullable TopicStart start) {
-        return start == null ? 0 : HeapSize.of(topic) + start.heapBytes();
+        return start == null ? 0 : HeapSize.of(topic) + TopicStart.OWN_BYTES;
     }
 }

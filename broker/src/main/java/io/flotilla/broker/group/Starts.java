@@ -7,6 +7,7 @@ import io.flotilla.broker.group.offsets.PartitionStart;
 import io.flotilla.broker.group.offsets.TopicStart;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -87,6 +88,12 @@ public final class Starts {
                 .filter(name -> image.topic(name) != null)
                 .map(image::topic)
                 .toList();
+    }
+
+    /** Returns a group's known starts in a topic, also those that its offsets override, and those that tools do not list. */
+    public StartRuns runs(String groupId, TopicInfo topic) {
+        TopicStart start = of(groupId, topic);
+        return start == null ? StartRuns.NONE : start.known();
     }
 
     /** Returns a group's starts in the partitions of a topic in which it has no offset, by their numbers. */

@@ -29,10 +29,16 @@ public final class CommitReader {
     /** Bounds the heap and the tasks of a reading, however many groups there are. */
     private static final int GROUPS_PER_SLICE = 50;
 
+    /** Makes slices smaller where topics are wide, because each group may have a start in every partition. */
+    private static final int PARTITIONS_PER_SLICE = 25_000;
+
     /** Shorter than a {@link ReaderSurvey} waits, so that one unavailable share group does not hide this broker's other groups. */
     private static final long SHARE_STATE_TIMEOUT_MS = 2_000;
 
-    /** A group without members that committed in fewer partitions was a brief visitor, and must not cost a search in all others. */
+    /**
+     * A group without members that committed in fewer partitions was a brief visitor, and must not cost a search in all others. Partitions
+     * with a start count on neither side: they show no reading, and need no search.
+     */
     private static final int MAX_PARTITIONS_PER_IDLE_COMMIT = 16;
 
     /** Which partitions of a group a reading covers. */
@@ -78,9 +84,12 @@ public final class CommitReader {
      * broker coordinates all of the groups; leaves out share groups whose state is unavailable.
      */
     CompletableFuture<Void> read(List<String> ids, Scope scope, Function<List<Commit>, CompletableFuture<Void>> step) {
+        int widest = metadata.image().topics().stream()
+                .mapToInt(TopicInfo::partitions)
+                .reduce(1, Math::max);
         return Futures.inChunks(
                 ids,
-                GROUPS_PER_SLICE,
+                Math.clamp(PARTITIONS_PER_SLICE / widest, 1, GROUPS_PER_SLICE),
                 slice -> Futures.gather(slice, id -> readGroup(id, scope))
                         .thenComposeAsync(
                                 all -> step.apply(
@@ -101,6 +110,7 @@ public final class CommitReader {
 
     private List<Commit> commits(GroupMachine machine, String group, Scope scope) {
         var offsets = machine.fetchAll(group, false).response();
+        var committed = machine.committed(group, false);
         Map<String, Long> subscribed = scope == Scope.COMMITS ? Map.of() : machine.subscribedSince(group);
         if (scope == Scope.SUBSCRIBED_TOPICS) {
             subscribed.keySet().forEach(topic -> offsets.putIfAbsent(topic, Collections.emptySortedMap()));
@@ -110,7 +120,11 @@ public final class CommitReader {
         offsets.forEach((name, ofTopic) -> {
             TopicInfo topic = metadata.image().topic(name);
             if (topic != null) {
-                boolean readsAll = inUse || topic.partitions() <= MAX_PARTITIONS_PER_IDLE_COMMIT * ofTopic.size();
+                int read = committed
+                        .getOrDefault(name, Collections.emptySortedMap())
+                        .size();
+                int withoutStart = topic.partitions() - (ofTopic.size() - read);
+                boolean readsAll = inUse || withoutStart <= MAX_PARTITIONS_PER_IDLE_COMMIT * read;
                 add(group, topic, ofTopic, readsAll ? subscribed.get(name) : null, commits);
             }
         });

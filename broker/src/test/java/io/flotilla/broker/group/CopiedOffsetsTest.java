@@ -355,6 +355,7 @@ class CopiedOffsetsTest {
                 List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "", last, -1, "")),
                 List.of(),
                 false,
+                List.of(),
                 false);
     }
 

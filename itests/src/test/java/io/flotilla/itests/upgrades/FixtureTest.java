@@ -54,6 +54,9 @@ final class FixtureTest {
             if (formatVersion >= 9) {
                 assertFormat9Stored(cluster.data(1));
             }
+            if (formatVersion >= StartFixture.SINCE_FORMAT) {
+                StartFixture.assertStored(cluster.data(1));
+            }
             Map<String, String> properties = new HashMap<>(
                     formatVersion >= FeatureFixture.SINCE_FORMAT
                             ? FeatureFixture.properties(cluster.data(1))
@@ -131,6 +134,9 @@ final class FixtureTest {
         }
         if (formatVersion >= SettingsFixture.SINCE_FORMAT) {
             new SettingsFixture(clients).assertWhole();
+        }
+        if (formatVersion >= StartFixture.SINCE_FORMAT) {
+            new StartFixture(clients).assertWhole();
         }
     }
 

@@ -107,6 +107,7 @@ final class FixtureWriter {
         new PositionFixture(clients).write();
         new LetterFixture(clients).write();
         new StreamsFixture(clients).write();
+        new StartFixture(clients).write(cluster.data(1));
         mirrors.failOver(source);
         stop();
     }

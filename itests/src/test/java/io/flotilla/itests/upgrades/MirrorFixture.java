@@ -237,7 +237,8 @@ final class MirrorFixture {
             Await.until(
                     "a stored offset is marked as copied",
                     () -> StreamSupport.stream(raw.poll(Duration.ofMillis(100)).spliterator(), false)
-                            .anyMatch(record -> record.key().contains(COPYING)
+                            .anyMatch(record -> record.key().charAt(1) == GroupRecords.OFFSET_TYPE
+                                    && record.key().contains(COPYING)
                                     && GroupRecords.readOffset(Unpooled.wrappedBuffer(record.value()))
                                             .copied()));
         }

@@ -74,7 +74,11 @@ class HiddenVersionsTest {
                     .toList();
             String folder = "lost/-offsets/coordinator." + number + "/";
             OffsetFolders.save(
-                    store, writer, folder, new Revision(1, offset), new SavedOffsets(offsets, 1, true, true, 0));
+                    store,
+                    writer,
+                    folder,
+                    new Revision(1, offset),
+                    new SavedOffsets(offsets, 1, true, true, 0, List.of()));
         }
     }
 

@@ -441,7 +441,7 @@ class RestoreAtCutTest {
                     new FolderWriter(0),
                     folder,
                     new Revision(1, position),
-                    new SavedOffsets(List.of(lower), 1, true, true, position));
+                    new SavedOffsets(List.of(lower), 1, true, true, position, List.of()));
             return folder;
         });
 
@@ -500,7 +500,8 @@ class RestoreAtCutTest {
         loseSource();
 
         assertThat(restore(false).offsets())
-                .containsExactly(new RestoreTopicResponse.Offset("deleted", 0, 2, "then", false, 0, 0));
+                .containsExactly(
+                        new RestoreTopicResponse.Offset("deleted", 0, 2, "then", false, 0, 0, List.of(), null));
     }
 
     @Test

@@ -25,9 +25,13 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
+import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,7 +69,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         MetadataImage image = metadata.image();
         List<OffsetFetchRequest.Group> asked = limitRepeats(groups(context, request), byId);
         Function<OffsetFetchRequest.Group, CompletableFuture<OffsetFetchResponse.Group>> fetch =
-                group -> fetchAllowed(context, group, image, byId, request.requireStable());
+                group -> fetchAllowed(context, group, image, byId, request);
         // Consumers name their partitions, and never wait for a turn.
         var fetched = asked.stream().allMatch(group -> group.topics() != null)
                 ? Futures.gatherInSlices(context.loop(), asked, fetch)
@@ -85,7 +89,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
                 group -> limit.ask(
                         () -> fetch.apply(group),
                         found -> found.topics().stream()
-                                .mapToLong(topic -> topic.partitions().size())
+                                .mapToLong(topic -> topic.partitions().size() + new StartRuns(topic.starts()).size())
                                 .sum(),
                         () -> failed(group, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)));
     }
@@ -133,13 +137,13 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
             OffsetFetchRequest.Group group,
             MetadataImage image,
             boolean byId,
-            boolean requireStable) {
+            OffsetFetchRequest request) {
         Permissions permissions = context.permissions();
         if (!permissions.check(Operation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
             return CompletableFuture.completedFuture(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
         }
         if (group.topics() == null) {
-            return fetchAll(context.loop(), group, image, byId, requireStable)
+            return fetchAll(context.loop(), group, image, byId, request)
                     .thenApply(all -> with(
                             all,
                             all.topics().stream()
@@ -167,7 +171,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
                                 .build(),
                         image,
                         byId,
-                        requireStable)
+                        request.requireStable())
                 .thenApply(found -> found.errorCode() == ErrorCode.NONE.code()
                         ? with(found, Access.concat(found.topics(), denied))
                         : found);
@@ -200,16 +204,38 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAll(
-            EventLoop loop, OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
+            EventLoop loop,
+            OffsetFetchRequest.Group group,
+            MetadataImage image,
+            boolean byId,
+            OffsetFetchRequest request) {
         return GroupCalls.part(
                 read(
                         loop,
                         group.groupId(),
-                        machine -> checked(machine, group)
-                                .withCheckedOffsets(group.groupId())
-                                .fetchAll(group.groupId(), requireStable)),
+                        machine -> Outcome.read(Listing.of(
+                                checked(machine, group).withCheckedOffsets(group.groupId()),
+                                group.groupId(),
+                                request))),
                 all -> everything(group, image, byId, all),
                 error -> failed(group, error));
+    }
+
+    /** A group's positions, by topic name. Each topic with starts is also a key of the offsets. */
+    private record Listing(
+            SortedMap<String, SortedMap<Integer, CommittedOffset>> offsets, Map<String, StartRuns> starts) {
+        static Listing of(GroupMachine machine, String groupId, OffsetFetchRequest request) {
+            if (!request.startsAsRuns() || !machine.commitsOffsets(groupId)) {
+                return new Listing(
+                        machine.fetchAll(groupId, request.requireStable()).response(), Map.of());
+            }
+            Listing listing = new Listing(machine.committed(groupId, request.requireStable()), new HashMap<>());
+            for (TopicInfo topic : machine.starts().topics(groupId)) {
+                listing.starts().put(topic.name(), machine.starts().runs(groupId, topic));
+                listing.offsets().putIfAbsent(topic.name(), Collections.emptySortedMap());
+            }
+            return listing;
+        }
     }
 
     /** Waits briefly for the check of the offsets, because some clients pause long before they retry, and some tools never do. */
@@ -247,12 +273,10 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     }
 
     private static OffsetFetchResponse.Group everything(
-            OffsetFetchRequest.Group group,
-            MetadataImage image,
-            boolean byId,
-            SortedMap<String, SortedMap<Integer, CommittedOffset>> all) {
-        List<OffsetFetchResponse.GroupTopic> topics = new ArrayList<>(all.size());
-        all.forEach((name, offsets) -> {
+            OffsetFetchRequest.Group group, MetadataImage image, boolean byId, Listing all) {
+        List<OffsetFetchResponse.GroupTopic> topics =
+                new ArrayList<>(all.offsets().size());
+        all.offsets().forEach((name, offsets) -> {
             TopicInfo topic = image.topic(name);
             if (topic == null && byId) {
                 return; // it has no id any more that could be told
@@ -263,11 +287,13 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
                     partitions.add(partition(index, ErrorCode.NONE, offset));
                 }
             });
-            if (!partitions.isEmpty()) {
+            StartRuns starts = all.starts().getOrDefault(name, StartRuns.NONE);
+            if (!partitions.isEmpty() || !starts.isEmpty()) {
                 topics.add(OffsetFetchResponse.GroupTopic.builder()
                         .name(name)
                         .topicId(topic == null ? Message.ZERO_UUID : topic.id())
                         .partitions(partitions)
+                        .starts(starts.packed())
                         .build());
             }
         });
@@ -347,6 +373,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     private static OffsetFetchResponse.Topic v7(OffsetFetchResponse.GroupTopic topic) {
         return OffsetFetchResponse.Topic.builder()
                 .name(topic.name())
+                .starts(topic.starts())
                 .partitions(topic.partitions().stream()
                         .map(partition -> OffsetFetchResponse.Partition.builder()
                                 .partitionIndex(partition.partitionIndex())

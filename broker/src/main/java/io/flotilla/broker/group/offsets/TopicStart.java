@@ -1,10 +1,12 @@
 package io.flotilla.broker.group.offsets;
 
+import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -21,10 +23,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record TopicStart(UUID topicId, long changedMs, List<Run> runs) {
-    /** The record, its id, its list and its entry in a map. */
-    private static final int OWN_BYTES = 128;
-
-    private static final int RUN_BYTES = 52;
+    /** The heap of the record, its id and its entry in a map, without its key and its runs. */
+    public static final int OWN_BYTES = 104;
 
     /** The start of the partitions from this one up to the next run. */
     public record Run(int firstPartition, PartitionStart start) {}
@@ -105,8 +105,14 @@ public record TopicStart(UUID topicId, long changedMs, List<Run> runs) {
         return topicId.equals(TopicPartition.NO_TOPIC_ID);
     }
 
-    /** Estimates the heap that it takes as an entry of a map, without its key. */
-    public long heapBytes() {
-        return OWN_BYTES + (long) RUN_BYTES * runs.size();
+    /** Returns the starts that are known, as messages and backups carry them. */
+    public StartRuns known() {
+        StartRuns.Builder known = new StartRuns.Builder();
+        runs.forEach(run -> known.add(
+                run.firstPartition(),
+                run.start() instanceof PartitionStart.At(long offset)
+                        ? OptionalLong.of(offset)
+                        : OptionalLong.empty()));
+        return known.build();
     }
 }

@@ -13,6 +13,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round's work on groups. It sends all their offsets. Each coordinator stores what changed for the groups that are not in use here, and
+ * One round's work on groups. It sends all their offsets and starts. Each coordinator stores what changed for the groups that are not in use here, and
  * tells which groups have gone on at the source without that.
  */
 final class GroupSync {
@@ -56,6 +57,9 @@ final class GroupSync {
 
     /** The groups whose progress the source did not tell; {@code *} stands for any. */
     private final Set<String> unread = new HashSet<>();
+
+    /** By mirror and the source's starts: those to store. Most groups have the same. */
+    private final Map<Map.Entry<UUID, StartRuns>, CopyGroupOffsetsRequest.Start> limitedStarts = new HashMap<>();
 
     private int copiedGroups;
 
@@ -93,7 +97,7 @@ final class GroupSync {
 
     private boolean readsMirrors(String id, SourceGroups groups, SourceShareGroups queues) {
         return Stream.concat(
-                        groups.commits.getOrDefault(id, List.of()).stream().map(SourceGroups.Commit::topic),
+                        groups.topicsOf(id, round.source()).stream(),
                         queues.positions.getOrDefault(id, Map.of()).keySet().stream())
                 .anyMatch(topic -> round.followed().containsKey(topic));
     }
@@ -176,25 +180,61 @@ final class GroupSync {
             }
             round.followed().values().forEach(mirror -> incomplete.putIfAbsent(mirror.topicId(), why.getMessage()));
         });
-        List<CopyGroupOffsetsRequest.Group> groups = new ArrayList<>();
-        source.commits.forEach((id, commits) -> groups.add(new CopyGroupOffsetsRequest.Group(
-                id,
-                commits.stream().flatMap(commit -> limited(id, commit).stream()).toList(),
-                commits.stream().flatMap(commit -> inPromoted(commit).stream()).toList(),
-                source.isActive(id),
-                false)));
-        groups.removeIf(group -> group.offsets().isEmpty() && group.promoted().isEmpty());
+        List<CopyGroupOffsetsRequest.Group> groups = Stream.concat(
+                        source.commits.keySet().stream(), source.starts.keySet().stream())
+                .distinct()
+                .map(id -> positions(id, source))
+                .filter(group -> !group.offsets().isEmpty()
+                        || !group.promoted().isEmpty()
+                        || !group.starts().isEmpty())
+                .toList();
         GroupTopics topics = source.topics(round.source());
         return LocalGroups.send(round.services(), round.number(), groups).thenCompose(answers -> {
-            answers.stream()
-                    .filter(answer -> !answer.group().offsets().isEmpty())
-                    .forEach(answer -> answered(answer.group(), answer.error()));
+            answers.forEach(answer -> answered(answer.group(), answer.error()));
             source.commits.keySet().forEach(id -> MissingTopics.reportState(round, id, topics));
             return reportAhead(
                             answers.stream().filter(LocalGroups.Answer::ahead).toList(), source, topics)
                     .thenCompose(nothing -> missing.addUsedHere(answers))
                     .thenCompose(nothing -> reportMissing(topics));
         });
+    }
+
+    private CopyGroupOffsetsRequest.Group positions(String id, SourceGroups source) {
+        List<SourceGroups.Commit> commits = source.commits.getOrDefault(id, List.of());
+        List<CopyGroupOffsetsRequest.Start> starts = new ArrayList<>();
+        source.starts.getOrDefault(id, Map.of()).forEach((topic, runs) -> {
+            MirrorTopic mirror = round.followed().get(topic);
+            if (mirror != null) {
+                starts.add(
+                        limitedStarts.computeIfAbsent(Map.entry(mirror.topicId(), runs), key -> limited(mirror, runs)));
+            }
+        });
+        return CopyGroupOffsetsRequest.Group.builder()
+                .groupId(id)
+                .offsets(commits.stream()
+                        .flatMap(commit -> limited(id, commit).stream())
+                        .toList())
+                .promoted(commits.stream()
+                        .flatMap(commit -> inPromoted(commit).stream())
+                        .toList())
+                .active(source.isActive(id))
+                .starts(starts)
+                .build();
+    }
+
+    /** Keeps starts within the mirror, like offsets. Offset 0 is right whatever the partition holds. */
+    private CopyGroupOffsetsRequest.Start limited(MirrorTopic mirror, StartRuns runs) {
+        StartRuns limited = runs.moved(mirror.partitions(), (number, offset) -> {
+            DescribeMirrorsResponse.Partition partition = local.partition(mirror.topicId(), number);
+            if (partition != null && partition.state() != MirrorPartitions.STOPPED) {
+                return Math.max(0, Math.min(offset, partition.copiedOffset()));
+            }
+            if (offset > 0) {
+                incomplete.putIfAbsent(mirror.topicId(), "partition " + number + " does not copy");
+            }
+            return 0;
+        });
+        return new CopyGroupOffsetsRequest.Start(mirror.topicId(), limited.packed());
     }
 
     private Optional<CopyGroupOffsetsRequest.Position> inPromoted(SourceGroups.Commit commit) {
@@ -283,21 +323,26 @@ final class GroupSync {
                 saved == null ? "" : saved.rewoundMetadata()));
     }
 
+    /** A group that has only starts has made no progress, so it counts only if the copy must be retried. */
     private void answered(CopyGroupOffsetsRequest.Group group, ErrorCode error) {
+        boolean hasOffsets = !group.offsets().isEmpty();
         if (error == ErrorCode.NONE) {
-            copiedGroups++;
+            copiedGroups += hasOffsets ? 1 : 0;
         } else if (error == ErrorCode.NON_EMPTY_GROUP) {
-            round.notices()
-                    .add(
-                            Notices.Kind.GROUP,
-                            group.groupId(),
-                            "it has had a member or a commit in this cluster; delete the group here to copy its offsets again");
-        } else {
+            if (hasOffsets) {
+                round.notices()
+                        .add(
+                                Notices.Kind.GROUP,
+                                group.groupId(),
+                                "it has had a member or a commit in this cluster; delete the group here to copy its offsets again");
+            }
+        } else if (hasOffsets || !group.starts().isEmpty()) {
             String reason = "its coordinator here answered " + error + "; the link retries";
             round.notices().add(Notices.Kind.GROUP, group.groupId(), reason);
-            group.offsets()
-                    .forEach(offset ->
-                            incomplete.putIfAbsent(offset.topicId(), "group " + group.groupId() + ": " + reason));
+            Stream.concat(
+                            group.offsets().stream().map(CopyGroupOffsetsRequest.Offset::topicId),
+                            group.starts().stream().map(CopyGroupOffsetsRequest.Start::topicId))
+                    .forEach(mirror -> incomplete.putIfAbsent(mirror, "group " + group.groupId() + ": " + reason));
         }
     }
 }

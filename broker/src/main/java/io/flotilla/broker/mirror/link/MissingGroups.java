@@ -103,8 +103,7 @@ final class MissingGroups {
 
     private void addUnmatched(SourceGroups groups, SourceShareGroups queues, Set<String> matched) {
         Map<String, Collection<String>> topics = new HashMap<>();
-        groups.commits.forEach((id, commits) ->
-                topics.put(id, commits.stream().map(SourceGroups.Commit::topic).toList()));
+        groups.commits.keySet().forEach(id -> topics.put(id, groups.topicsOf(id, round.source())));
         queues.positions.forEach((id, positions) -> topics.put(id, positions.keySet()));
         topics.keySet().removeIf(id -> matched.contains(id) || ReturnProgress.isKeptIn(id));
         String advice = "copy it with `flotilla mirror update " + round.link().name() + " --groups '.*'`";

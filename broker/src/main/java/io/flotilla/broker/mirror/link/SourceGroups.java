@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceConnection;
 import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListGroupsRequest;
@@ -12,6 +13,7 @@ import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.RedriveGroups;
 import io.flotilla.wire.message.ReturnProgress;
+import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,7 +26,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A source's groups and their committed offsets, read once. */
@@ -47,6 +48,9 @@ final class SourceGroups {
     /** By group. */
     final SortedMap<String, List<Commit>> commits = new TreeMap<>();
 
+    /** By group and topic: where it starts without an offset. Only a Flotilla source tells, and it also names groups without commits. */
+    final SortedMap<String, Map<String, StartRuns>> starts = new TreeMap<>();
+
     /** By group, or {@code *} for unknown groups: why its offsets could not be read. */
     final SortedMap<String, SourceException> failures = new TreeMap<>();
 
@@ -55,8 +59,15 @@ final class SourceGroups {
 
     private final boolean requireStable;
 
-    private SourceGroups(boolean requireStable) {
+    /** Whether this cluster can store starts. Otherwise the source lists them as offsets. */
+    private final boolean takesStarts;
+
+    /** Holds equal starts once. */
+    private final Map<StartRuns, StartRuns> distinctStarts = new HashMap<>();
+
+    private SourceGroups(boolean requireStable, boolean takesStarts) {
         this.requireStable = requireStable;
+        this.takesStarts = takesStarts;
     }
 
     /** Asks every broker of the source for the matching groups that it coordinates. Never fails. */
@@ -67,7 +78,8 @@ final class SourceGroups {
     /** @param requireStable false reads the last committed offset also while a transaction has a later one pending */
     static CompletableFuture<SourceGroups> read(
             LinkServices services, String link, String pattern, SourceView source, boolean requireStable) {
-        SourceGroups groups = new SourceGroups(requireStable);
+        SourceGroups groups =
+                new SourceGroups(requireStable, services.image().features().allows(FormatGate.GROUP_STARTS));
         if (source.lacksCoordinator()) {
             groups.failures.put(
                     "*",
@@ -110,10 +122,21 @@ final class SourceGroups {
     /** Returns the topics that the matching groups need. */
     GroupTopics topics(SourceView source) {
         Map<String, Set<String>> committed = new HashMap<>();
-        commits.forEach((id, offsets) ->
-                committed.put(id, offsets.stream().map(Commit::topic).collect(Collectors.toSet())));
+        commits.keySet().forEach(id -> committed.put(id, topicsOf(id, source)));
         committed.keySet().removeIf(ReturnProgress::isKeptIn);
         return new GroupTopics(committed, listed.keySet(), new HashSet<>(source.names()));
+    }
+
+    /** Returns the topics in which a group has an offset, or a start in a partition that exists. */
+    Set<String> topicsOf(String id, SourceView source) {
+        Set<String> topics = new HashSet<>();
+        commits.getOrDefault(id, List.of()).forEach(commit -> topics.add(commit.topic()));
+        starts.getOrDefault(id, Map.of()).forEach((name, runs) -> {
+            if (runs.coversAny(source.partitions(name))) {
+                topics.add(name);
+            }
+        });
+        return topics;
     }
 
     private List<String> withOffsets(SourceConnection broker, ListGroupsResponse response) {
@@ -150,7 +173,8 @@ final class SourceGroups {
     }
 
     private OffsetFetchRequest request(int version, Deque<String> left) {
-        OffsetFetchRequest.Builder request = OffsetFetchRequest.builder().requireStable(requireStable);
+        OffsetFetchRequest.Builder request =
+                OffsetFetchRequest.builder().requireStable(requireStable).startsAsRuns(takesStarts);
         if (version < FIRST_VERSION_WITH_MANY_GROUPS) {
             return request.groupId(left.removeFirst()).topics(null).build();
         }
@@ -166,6 +190,7 @@ final class SourceGroups {
 
     private void take(String group, OffsetFetchResponse response) {
         check(group, response.errorCode());
+        response.topics().forEach(topic -> takeStarts(group, topic.name(), topic.starts()));
         response.topics()
                 .forEach(topic -> topic.partitions()
                         .forEach(each -> take(
@@ -179,6 +204,7 @@ final class SourceGroups {
 
     private void take(OffsetFetchResponse.Group group) {
         check(group.groupId(), group.errorCode());
+        group.topics().forEach(topic -> takeStarts(group.groupId(), topic.name(), topic.starts()));
         group.topics()
                 .forEach(topic -> topic.partitions()
                         .forEach(each -> take(
@@ -198,6 +224,13 @@ final class SourceGroups {
                     .add(new Commit(topic, partition, offset, Objects.requireNonNullElse(metadata, ""), !unstable));
         } else {
             check(group, errorCode);
+        }
+    }
+
+    private void takeStarts(String group, String topic, List<Long> packed) {
+        if (!packed.isEmpty()) {
+            starts.computeIfAbsent(group, first -> new TreeMap<>())
+                    .put(topic, distinctStarts.computeIfAbsent(new StartRuns(packed), first -> first));
         }
     }
 

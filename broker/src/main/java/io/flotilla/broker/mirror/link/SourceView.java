@@ -317,4 +317,10 @@ final class SourceView {
                             }
                         })));
     }
+
+    /** Returns the number of a topic's partitions; 0 if the source did not list it. */
+    int partitions(String name) {
+        MetadataResponse.Topic topic = topics.get(name);
+        return topic == null ? 0 : topic.partitions().size();
+    }
 }

@@ -53,18 +53,23 @@ public final class OffsetFolders {
     /** The offsets in one folder, from the writer's last save on; none if they are corrupt or archived, so that the next save can replace them. */
     public static List<SavedOffsets.Offset> read(ObjectStore store, FolderWriter writer, String prefix)
             throws ObjectStoreException {
+        return readSaved(store, writer, prefix).offsets();
+    }
+
+    /** Like {@link #read}, with the starts. */
+    public static SavedOffsets readSaved(ObjectStore store, FolderWriter writer, String prefix)
+            throws ObjectStoreException {
         List<Listed> revisions = Listings.current(store, prefix, store.list(prefix, writer.lastSaveStart(prefix)));
+        SavedOffsets none = SavedOffsets.builder().build();
         try {
-            return revisions.isEmpty()
-                    ? List.of()
-                    : readOrNewer(store, revisions.getLast()).offsets();
+            return revisions.isEmpty() ? none : readOrNewer(store, revisions.getLast());
         } catch (CorruptObjectException e) {
-            return List.of();
+            return none;
         } catch (ObjectStoreException e) {
             if (e.kind() != ObjectStoreException.Kind.ARCHIVED) {
                 throw e;
             }
-            return List.of();
+            return none;
         }
     }
 

@@ -149,7 +149,7 @@ public final class CutParticipant {
                     TopicInfo internal = Objects.requireNonNull(image.topic(id.topicId()));
                     boolean shared = GroupOffsets.isShared(internal);
                     return groups.read(internal, id, topics)
-                            .thenApply(offsets -> offsets.stream()
+                            .thenApply(positions -> positions.offsets().stream()
                                     .map(each -> new Offset(
                                             each.group(),
                                             each.topicId(),

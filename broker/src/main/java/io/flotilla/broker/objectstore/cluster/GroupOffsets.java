@@ -11,8 +11,11 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareStateMachine;
 import io.flotilla.wire.message.SavedOffsets.Offset;
+import io.flotilla.wire.message.SavedOffsets.Start;
+import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,14 +39,43 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
         return internal.name().equals(ShareCoordinators.TOPIC);
     }
 
-    /** The offsets of one coordinator in these topics. Completes on any thread. */
-    CompletableFuture<List<Offset>> read(TopicInfo internal, PartitionId coordinator, Map<String, UUID> topics) {
+    /** One coordinator's groups at one moment. Only a group coordinator has starts, but it has those of share groups too. */
+    record Positions(List<Offset> offsets, List<Start> starts) {}
+
+    /** The positions of one coordinator in these topics. Completes on any thread. */
+    CompletableFuture<Positions> read(TopicInfo internal, PartitionId coordinator, Map<String, UUID> topics) {
         return isShared(internal)
-                ? shares.read(coordinator, machine -> Outcome.read(starts(machine, new HashSet<>(topics.values()))))
-                : groups.read(coordinator, machine -> Outcome.read(committed(machine, topics)));
+                ? shares.read(
+                        coordinator,
+                        machine -> Outcome.read(
+                                new Positions(startOffsets(machine, new HashSet<>(topics.values())), List.of())))
+                : groups.read(
+                        coordinator,
+                        machine -> Outcome.read(new Positions(committed(machine, topics), starts(machine, topics))));
     }
 
-    private static List<Offset> starts(ShareStateMachine machine, Set<UUID> topics) {
+    /** Lists equal starts once, so their size does not grow with the product of groups and partitions. */
+    private static List<Start> starts(GroupMachine machine, Map<String, UUID> topics) {
+        record Key(UUID topicId, StartRuns runs, boolean shared) {}
+        Map<Key, List<String>> groupIds = new LinkedHashMap<>();
+        for (ListedGroup group : machine.list().response()) {
+            String id = group.groupId();
+            for (TopicInfo topic : machine.starts().topics(id)) {
+                StartRuns runs = machine.starts().runs(id, topic);
+                if (topic.id().equals(topics.get(topic.name())) && !runs.isEmpty()) {
+                    groupIds.computeIfAbsent(
+                                    new Key(topic.id(), runs, !machine.commitsOffsets(id)), key -> new ArrayList<>())
+                            .add(id);
+                }
+            }
+        }
+        List<Start> all = new ArrayList<>();
+        groupIds.forEach(
+                (key, ids) -> all.add(new Start(key.topicId(), key.runs().packed(), key.shared(), ids)));
+        return all;
+    }
+
+    private static List<Offset> startOffsets(ShareStateMachine machine, Set<UUID> topics) {
         List<Offset> all = new ArrayList<>();
         machine.startOffsets().forEach((key, start) -> {
             PartitionId partition = key.partition();
@@ -57,7 +89,7 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
     private static List<Offset> committed(GroupMachine machine, Map<String, UUID> topics) {
         List<Offset> all = new ArrayList<>();
         for (ListedGroup group : machine.list().response()) {
-            machine.fetchAll(group.groupId(), false).response().forEach((topic, offsets) -> {
+            machine.committed(group.groupId(), false).forEach((topic, offsets) -> {
                 UUID topicId = topics.get(topic);
                 if (topicId != null) {
                     add(group.groupId(), topicId, offsets, all);

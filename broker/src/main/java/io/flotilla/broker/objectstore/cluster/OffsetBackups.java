@@ -11,6 +11,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.cluster.GroupOffsets.Positions;
 import io.flotilla.broker.objectstore.cluster.StateAudit.SavedFolder;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ControllerClient;
@@ -19,6 +20,7 @@ import io.flotilla.broker.resume.UnsavedRecords;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.SavedOffsets.Offset;
+import io.flotilla.wire.message.SavedOffsets.Start;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,16 +39,16 @@ final class OffsetBackups {
     /** A coordinator at one moment. Its offsets in these topics stay the same while all of this does. */
     private record Coordinator(TopicInfo internal, PartitionId id, Revision revision, Map<String, UUID> topics) {}
 
-    /** {@code offsets} is null while a save is under way or has failed: it may have taken effect. */
-    private record Saved(Coordinator coordinator, @Nullable List<Offset> offsets, SafeOffsets safe, long nextMs) {
+    /** {@code positions} is null while a save is under way or has failed: it may have taken effect. */
+    private record Saved(Coordinator coordinator, @Nullable Positions positions, SafeOffsets safe, long nextMs) {
         boolean isFinalFor(Coordinator now) {
             return coordinator.equals(now)
-                    && offsets != null
-                    && offsets.stream().allMatch(offset -> offset.rewind() == 0);
+                    && positions != null
+                    && positions.offsets().stream().allMatch(offset -> offset.rewind() == 0);
         }
     }
 
-    private record Reading(Coordinator coordinator, List<Offset> offsets, SafeOffsets safe) {}
+    private record Reading(Coordinator coordinator, Positions positions, SafeOffsets safe) {}
 
     private final BackupContext context;
     private final Replicas replicas;
@@ -89,7 +92,7 @@ final class OffsetBackups {
             if (last == null || now >= last.nextMs()) {
                 readings.add(safeOffsets(coordinator)
                         .thenCompose(safe ->
-                                read(coordinator).thenApply(offsets -> new Reading(coordinator, offsets, safe))));
+                                read(coordinator).thenApply(positions -> new Reading(coordinator, positions, safe))));
             }
         }
         if (readings.isEmpty()) {
@@ -99,7 +102,7 @@ final class OffsetBackups {
         CompletableFuture<UnsavedRecords> unsaved = Futures.gather(
                         readings,
                         reading -> reading.handle((read, failure) ->
-                                failure == null && !read.offsets().isEmpty()))
+                                failure == null && !read.positions().offsets().isEmpty()))
                 .thenComposeAsync(
                         hasOffsets -> hasOffsets.contains(true) ? survey.run() : completedFuture(UnsavedRecords.NONE),
                         context.loop());
@@ -113,7 +116,7 @@ final class OffsetBackups {
     /** What this broker's coordinators have saved. */
     Stream<SavedFolder> folders() {
         return saved.values().stream()
-                .filter(last -> last.offsets() != null)
+                .filter(last -> last.positions() != null)
                 .map(Saved::coordinator)
                 .map(coordinator -> new SavedFolder(
                         prefix(coordinator), () -> revisionIfSaved(coordinator.id()), () -> forget(coordinator.id())));
@@ -121,7 +124,7 @@ final class OffsetBackups {
 
     private Optional<Revision> revisionIfSaved(PartitionId id) {
         return Optional.ofNullable(saved.get(id))
-                .filter(last -> last.offsets() != null)
+                .filter(last -> last.positions() != null)
                 .map(last -> last.coordinator().revision());
     }
 
@@ -160,7 +163,7 @@ final class OffsetBackups {
                         changed(),
                         coordinator -> read(coordinator)
                                 .handleAsync(
-                                        (offsets, failure) -> failure == null && isSaved(coordinator, offsets),
+                                        (positions, failure) -> failure == null && isSaved(coordinator, positions),
                                         context.loop()))
                 .thenApply(each -> !each.contains(false));
     }
@@ -201,32 +204,34 @@ final class OffsetBackups {
         return changed;
     }
 
-    private CompletableFuture<List<Offset>> read(Coordinator coordinator) {
+    private CompletableFuture<Positions> read(Coordinator coordinator) {
         return groups.read(coordinator.internal(), coordinator.id(), coordinator.topics());
     }
 
-    private boolean isSaved(Coordinator coordinator, List<Offset> offsets) {
+    private boolean isSaved(Coordinator coordinator, Positions positions) {
         Saved last = saved.get(coordinator.id());
-        return last != null && offsets.equals(last.offsets());
+        return last != null && positions.equals(last.positions());
     }
 
     private CompletableFuture<Void> save(Reading reading, UnsavedRecords unsaved) {
         Coordinator coordinator = reading.coordinator();
-        List<Offset> offsets = reading.safe().advance(reading.offsets(), unsaved);
+        Positions positions = new Positions(
+                reading.safe().advance(reading.positions().offsets(), unsaved),
+                reading.positions().starts());
         // Coordinators become due together, so that they share a survey.
         long intervalMs = context.tier().settings().backupIntervalMs();
         long nextMs = (Math.floorDiv(context.tier().elapsedMs(), intervalMs) + 1) * intervalMs;
         CompletableFuture<?> stored =
-                isSaved(coordinator, offsets) ? completedFuture(offsets) : store(coordinator, offsets);
+                isSaved(coordinator, positions) ? completedFuture(positions) : store(coordinator, positions);
         saved.put(coordinator.id(), new Saved(coordinator, null, reading.safe(), nextMs));
         return stored.thenRun(() -> {
-            saved.put(coordinator.id(), new Saved(coordinator, offsets, reading.safe(), nextMs));
+            saved.put(coordinator.id(), new Saved(coordinator, positions, reading.safe(), nextMs));
             changedMs.remove(coordinator.id());
         });
     }
 
     /** Coordinators forget a deleted topic at once, so its offsets are carried over from the last save while the topic is kept. */
-    private CompletableFuture<?> store(Coordinator coordinator, List<Offset> offsets) {
+    private CompletableFuture<?> store(Coordinator coordinator, Positions positions) {
         // Taken after the read, so that it has every deletion that the coordinator knew.
         MetadataImage image = context.image();
         String prefix = prefix(coordinator);
@@ -235,20 +240,25 @@ final class OffsetBackups {
                 ? coordinator.revision().position()
                 : 0;
         return context.call(store -> {
-            List<Offset> all = new ArrayList<>(offsets);
+            List<Offset> offsets = new ArrayList<>(positions.offsets());
+            List<Start> starts = new ArrayList<>(positions.starts());
             if (image.remoteDeletions().stream().anyMatch(image::isKept)) {
-                all.removeIf(offset -> image.isKept(offset.topicId()));
-                OffsetFolders.read(store, context.writer(), prefix).stream()
-                        .filter(offset -> image.isKept(offset.topicId()))
-                        .forEach(all::add);
+                SavedOffsets last = OffsetFolders.readSaved(store, context.writer(), prefix);
+                carryOver(last.offsets(), offsets, offset -> image.isKept(offset.topicId()));
+                carryOver(last.starts(), starts, start -> image.isKept(start.topicId()));
             }
             OffsetFolders.save(
                     store,
                     context.writer(),
                     prefix,
                     coordinator.revision(),
-                    new SavedOffsets(all, nowMs, true, true, position));
-            return all;
+                    new SavedOffsets(offsets, nowMs, true, true, position, starts));
+            return offsets;
         });
+    }
+
+    private static <T> void carryOver(List<T> last, List<T> next, Predicate<T> isKept) {
+        next.removeIf(isKept);
+        last.stream().filter(isKept).forEach(next::add);
     }
 }

@@ -90,23 +90,7 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
                                 : rewound(reader, now == null ? 0 : now.offset(), then.offset(), then.metadata()));
             }
         }
-        startAddedPartitions(offsets, restored);
         return List.copyOf(offsets.values());
-    }
-
-    /** Partitions that were added after the cut may be in no saved offsets. The topic's groups would start at their end. */
-    private void startAddedPartitions(
-            Map<Reader, SavedOffsets.Offset> offsets, List<RestoreTopicResponse.Partition> restored) {
-        if (partitions.isEmpty()) {
-            return; // The whole topic is newer, so the cut does not show a growth.
-        }
-        for (String group :
-                offsets.keySet().stream().map(Reader::group).distinct().toList()) {
-            for (int added = partitions.size(); added < restored.size(); added++) {
-                long start = restored.get(added).startOffset();
-                offsets.computeIfAbsent(new Reader(group, added), reader -> rewound(reader, start, start, ""));
-            }
-        }
     }
 
     private static boolean isRestored(int partition, int partitions) {

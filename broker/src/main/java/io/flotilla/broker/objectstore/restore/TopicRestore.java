@@ -292,7 +292,9 @@ public final class TopicRestore {
                 resumed.metadata(),
                 shared,
                 Math.max(0, Math.min(saved.offset(), end) - resumed.offset()),
-                resumed.offset() - Math.min(safe.offset(), end));
+                resumed.offset() - Math.min(safe.offset(), end),
+                List.of(),
+                null);
     }
 
     private RestoreTopicResponse respond(
@@ -308,7 +310,11 @@ public final class TopicRestore {
                 offsets.add(resume(saved, partitions.get(saved.partition()), shared));
             }
         }
+        RestoredStarts starts = new RestoredStarts(folders, request.topicId(), cut, partitions, offsets);
         boolean omitsGroups = offsets.removeIf(offset -> !rights.mayRestoreGroup(offset.group()));
+        offsets.addAll(starts.entries(request.withShareGroups(), rights::mayRestoreGroup));
+        omitsGroups |= !starts.entries(request.withShareGroups(), group -> !rights.mayRestoreGroup(group))
+                .isEmpty();
         return RestoreTopicResponse.builder()
                 .existed(existed)
                 .partitions(partitions)

@@ -1,7 +1,6 @@
 package io.flotilla.broker.objectstore.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
 import io.flotilla.wire.message.RestoreTopicResponse;
@@ -31,25 +30,6 @@ final class TopicCutTest {
         assertThat(TopicCut.of(cut, ID, SavedTopic.builder().build()).rewind(List.of(), false, ONE_PARTITION))
                 .map(SavedOffsets.Offset::partition)
                 .containsExactly(0);
-    }
-
-    @Test
-    void groupsStartAtTheFirstRecordOfAPartitionThatWasAddedAfterTheCut() {
-        SavedCut.Partition listed = new SavedCut.Partition(0, 9, 9, 1, false);
-        SavedCut cut = SavedCut.builder()
-                .topics(List.of(new SavedCut.Topic(ID, true, List.of(listed, listed))))
-                .offsets(List.of(new SavedCut.Offset("g", ID, 0, 4, "", false)))
-                .build();
-        var restored = RestoreTopicResponse.Partition.builder()
-                .startOffset(2)
-                .endOffset(9)
-                .build();
-
-        // The group had no position in partition 1, which the cut lists, so it gets none there.
-        assertThat(TopicCut.of(cut, ID, SavedTopic.builder().build())
-                        .rewind(List.of(), false, List.of(restored, restored, restored)))
-                .map(SavedOffsets.Offset::partition, SavedOffsets.Offset::offset)
-                .containsExactly(tuple(0, 4L), tuple(2, 2L));
     }
 
     @Test

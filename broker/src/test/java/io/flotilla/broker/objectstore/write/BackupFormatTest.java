@@ -145,7 +145,8 @@ final class BackupFormatTest {
                 ObjectStore.Content.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(saved))));
         new Backups(store).saveCluster(writer, CLUSTER, ID, behind, clusterWith("from-file-copy"));
 
-        OffsetFolders.save(store, writer, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true, false, 0));
+        OffsetFolders.save(
+                store, writer, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true, false, 0, List.of()));
         DELETIONS.save(store, ORIGIN, behind);
         Generation both = Generation.EMPTY.plus(TIERED, 1, 0, 0).plus(COPIED, 1, 0, 0);
         SavedGeneration joined = new SavedGeneration(1, 1_000, both, true, Set.of(TIERED.nonce()));

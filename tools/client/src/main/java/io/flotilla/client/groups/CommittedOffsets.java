@@ -5,9 +5,12 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FirstOffsets;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
+import io.flotilla.wire.message.StartRuns;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,36 @@ public record CommittedOffsets(KafkaClient client, int coordinator, boolean stab
         return topics.isEmpty()
                 ? new TreeMap<>()
                 : offsets(fetch(List.of(group), topics).get(0), directory);
+    }
+
+    /** A group's positions in one topic. A broker without starts has only offsets. */
+    public record Positions(Set<Integer> withOffset, StartRuns starts) {}
+
+    /** Returns the positions of each group in a topic, by its id. Leaves out the groups that have none there, or that the user may not describe. */
+    public Map<String, Positions> positions(List<String> groups, String topic, TopicDirectory directory) {
+        Map<String, Positions> found = new HashMap<>();
+        for (OffsetFetchResponse.Group group : fetch(groups, null, true)) {
+            if (group.errorCode() != ErrorCode.GROUP_AUTHORIZATION_FAILED.code()) {
+                client.check(group.errorCode(), "reading the offsets of group " + group.groupId(), null);
+            }
+            for (OffsetFetchResponse.GroupTopic each : group.topics()) {
+                if (each.name().equals(topic) || each.topicId().equals(directory.id(topic))) {
+                    Set<Integer> withOffset = each.partitions().stream()
+                            .filter(partition -> partition.committedOffset() >= 0)
+                            .map(OffsetFetchResponse.GroupPartition::partitionIndex)
+                            .collect(Collectors.toSet());
+                    found.put(group.groupId(), new Positions(withOffset, new StartRuns(each.starts())));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Sets where a group starts in partitions without an offset, or moves those starts forward. */
+    public void setStarts(String group, Map<TopicPartition, Long> starts, TopicDirectory directory) {
+        if (!starts.isEmpty()) {
+            commit(group, -1, FirstOffsets.MEMBER_ID, starts, directory);
+        }
     }
 
     /** Returns all offsets of each group, by its id. */
@@ -135,8 +168,14 @@ public record CommittedOffsets(KafkaClient client, int coordinator, boolean stab
 
     private List<OffsetFetchResponse.Group> fetch(
             List<String> groups, @Nullable List<OffsetFetchRequest.GroupTopic> topics) {
+        return fetch(groups, topics, false);
+    }
+
+    private List<OffsetFetchResponse.Group> fetch(
+            List<String> groups, @Nullable List<OffsetFetchRequest.GroupTopic> topics, boolean startsAsRuns) {
         OffsetFetchRequest request = OffsetFetchRequest.builder()
                 .requireStable(stable)
+                .startsAsRuns(startsAsRuns)
                 .groups(groups.stream()
                         .map(id -> OffsetFetchRequest.Group.builder()
                                 .groupId(id)

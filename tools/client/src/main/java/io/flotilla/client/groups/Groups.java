@@ -181,7 +181,9 @@ public final class Groups {
         Partial<Listed> all = listAvailable();
         GroupInspector inspector =
                 topics.size() == 1 ? new GroupInspector(client, topics.get(0)) : new GroupInspector(client);
-        List<Group> described = inspect(inspector, all.items(), this::addAvailable, group -> group.in(names));
+        SharedProgress shared = new SharedProgress();
+        List<Group> described =
+                inspect(inspector, all.items(), this::addAvailable, group -> shared.share(group.in(names)));
         return new Progresses(
                 described.stream()
                         .filter(group -> !group.partitions().isEmpty())
@@ -263,6 +265,7 @@ public final class Groups {
                 // `mirror return` and redrives record there what they sent, and no application reads with those.
                 .filter(id -> !ReturnProgress.isKeptIn(id) && !RedriveGroups.includes(id) && test.test(id))
                 .flatMap(id -> find(id).stream())
+                .map(new SharedProgress()::share)
                 .toList();
     }
 

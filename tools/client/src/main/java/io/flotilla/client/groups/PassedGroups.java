@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.CommittedOffsets.Positions;
 import io.flotilla.client.groups.Groups.Listed;
 import io.flotilla.client.groups.Groups.Progresses;
 import io.flotilla.client.preview.Preview;
@@ -14,8 +15,11 @@ import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RedriveGroups;
 import io.flotilla.wire.message.ReturnProgress;
+import io.flotilla.wire.message.StartRuns;
 import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -24,7 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The groups whose offsets lie before the new starts of a topic's partitions. A consumer whose offset is gone jumps to the end by default,
+ * The groups whose offsets or starts lie before the new starts of a topic's partitions. A consumer whose offset is gone jumps to the end by default,
  * so they must move to those starts. Share groups are not among them: leaders move those, and keep their acknowledgements, which a seek
  * would discard. Failures are {@link ClientException}s. For one thread.
  */
@@ -44,6 +48,9 @@ public final class PassedGroups {
     /** All readers of the topic, by id. */
     private final SortedMap<String, Group> readers = new TreeMap<>();
 
+    /** Of the stopped groups that have starts in the topic, by id. */
+    private final Map<String, Positions> withStarts = new HashMap<>();
+
     /** Reads all groups' offsets, with a few requests for each batch of groups. */
     public PassedGroups(KafkaClient client, String topic, Map<TopicPartition, Long> newStarts) {
         this.client = client;
@@ -51,6 +58,46 @@ public final class PassedGroups {
         this.newStarts = newStarts;
         this.found = new Groups(client).progressIn(List.of(this.topic));
         found.groups().forEach(group -> readers.put(group.id(), group));
+        readStarts();
+    }
+
+    /** Also finds the groups that have committed nothing and wait for their first record. Listings show no position for those. */
+    private void readStarts() {
+        TopicDirectory directory = new TopicDirectory(List.of(topic));
+        Map<StartRuns, StartRuns> distinct = new HashMap<>();
+        SharedProgress shared = new SharedProgress();
+        List<Listed> stopped = found.listed().values().stream()
+                .filter(group ->
+                        group.type() != GroupType.SHARE && group.state().equals("Empty"))
+                .toList();
+        for (List<Listed> batch : Groups.batches(stopped)) {
+            client.retrying(() -> new CommittedOffsets(client, batch.getFirst().coordinator())
+                            .positions(batch.stream().map(Listed::id).toList(), topic.name(), directory))
+                    .forEach((id, positions) -> {
+                        StartRuns starts = distinct.computeIfAbsent(positions.starts(), first -> first);
+                        if (starts.coversAny(topic.partitions().size())) {
+                            withStarts.put(id, new Positions(positions.withOffset(), starts));
+                            readers.computeIfAbsent(id, unlisted -> shared.share(waiting(id, starts)));
+                        }
+                    });
+        }
+    }
+
+    private Group waiting(String id, StartRuns starts) {
+        Listed group = requireNonNull(found.listed().get(id));
+        List<Group.Progress> partitions = new ArrayList<>();
+        starts.expand(topic.partitions().size())
+                .forEach((number, start) -> partitions.add(new Group.Progress(
+                        new TopicPartition(topic.name(), number),
+                        start,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        List.of())));
+        return new Group(id, group.type(), group.state(), group.protocol(), List.of(), partitions);
     }
 
     /** All visible groups that read the topic, passed or not. */
@@ -107,11 +154,38 @@ public final class PassedGroups {
         return passed.size();
     }
 
-    /** Takes one request, unless the coordinator has changed. */
+    /** A start stays a start, so the group gets no offset in each partition. */
     private void moveStopped(Group group, TopicDirectory directory) {
+        SortedMap<TopicPartition, Long> offsets = targets(group);
+        Positions positions = withStarts.get(group.id());
+        if (positions != null) {
+            SortedMap<TopicPartition, Long> starts = passedStarts(positions.starts());
+            offsets.keySet().removeIf(partition -> !positions.withOffset().contains(partition.partition()));
+            client.brokers().askCoordinator(group.id(), coordinator -> {
+                new CommittedOffsets(client, coordinator).setStarts(group.id(), starts, directory);
+                return starts;
+            });
+        }
+        if (!offsets.isEmpty()) {
+            commit(group, offsets, directory);
+        }
+    }
+
+    /** Includes those that offsets override, so that all groups end with the same starts, which coordinators keep once. */
+    private SortedMap<TopicPartition, Long> passedStarts(StartRuns starts) {
+        SortedMap<TopicPartition, Long> passed = new TreeMap<>();
+        newStarts.forEach((partition, newStart) -> {
+            if (starts.at(partition.partition()).orElse(newStart) < newStart) {
+                passed.put(partition, newStart);
+            }
+        });
+        return passed;
+    }
+
+    /** Takes one request, unless the coordinator has changed. */
+    private void commit(Group group, SortedMap<TopicPartition, Long> offsets, TopicDirectory directory) {
         try {
-            new CommittedOffsets(client, listed(group).coordinator())
-                    .commit(group.id(), -1, "", targets(group), directory);
+            new CommittedOffsets(client, listed(group).coordinator()).commit(group.id(), -1, "", offsets, directory);
         } catch (ClientException e) {
             if (!e.retriable()) {
                 throw e;

@@ -56,6 +56,12 @@ public final class TopicDirectory {
         return List.copyOf(leaders.keySet());
     }
 
+    /** Returns the number of a topic's partitions; 0 if it was not looked up. */
+    public int partitionCount(String topic) {
+        var ofTopic = leaders.subMap(new TopicPartition(topic, 0), new TopicPartition(topic, Integer.MAX_VALUE));
+        return ofTopic.isEmpty() ? 0 : ofTopic.lastKey().partition() + 1;
+    }
+
     public UUID id(String topic) {
         UUID id = ids.get(topic);
         if (id == null) {

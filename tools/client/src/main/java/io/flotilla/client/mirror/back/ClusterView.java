@@ -16,6 +16,7 @@ import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
+import io.flotilla.wire.message.StartRuns;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -141,19 +142,29 @@ final class ClusterView {
         return offsets;
     }
 
-    /** @param stable whether to fail, retriably, while a transaction may still change an offset */
+    /** @param starts by topic; only Flotilla has them */
+    record Positions(Map<TopicPartition, Commit> commits, Map<String, StartRuns> starts) {}
+
     Map<TopicPartition, Commit> commits(String group, boolean stable) {
+        return positions(group, stable).commits();
+    }
+
+    /** @param stable whether to fail, retriably, while a transaction may still change an offset */
+    Positions positions(String group, boolean stable) {
         String doing = "reading the offsets of group " + group + " in " + name;
         OffsetFetchRequest request = OffsetFetchRequest.builder()
                 .groupId(group)
                 .topics(null)
                 .requireStable(stable)
+                .startsAsRuns(true)
                 .build();
         OffsetFetchResponse response = client.connection(client.retrying(() -> client.coordinator(group)))
                 .callUpTo(OFFSET_FETCH_VERSION, request, OffsetFetchResponse.class, client.timeoutMs());
         ClientException.check(response.errorCode(), doing, null);
         Map<TopicPartition, Commit> commits = new HashMap<>();
+        Map<String, StartRuns> starts = new HashMap<>();
         for (var topic : response.topics()) {
+            starts.put(topic.name(), new StartRuns(topic.starts()));
             for (var answer : topic.partitions()) {
                 ClientException.check(answer.errorCode(), doing, null);
                 if (answer.committedOffset() >= 0) {
@@ -163,7 +174,8 @@ final class ClusterView {
                 }
             }
         }
-        return commits;
+        // As offsets on Kafka, starts would let consumers that never commit reread their partitions at each restart.
+        return new Positions(commits, commits.isEmpty() ? Map.of() : starts);
     }
 
     /** Returns a share group's start offsets. */

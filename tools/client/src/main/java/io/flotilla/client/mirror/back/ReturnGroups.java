@@ -21,7 +21,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Moves the offsets of this cluster's groups to Kafka, never ahead of their output. For one thread.
@@ -31,6 +30,9 @@ import java.util.stream.Stream;
  */
 final class ReturnGroups {
     private static final int MAX_NAMES = 5;
+
+    /** Bounds the heap of a move, because each group may have a start in every partition. */
+    private static final int GROUPS_PER_CLAIM = 100;
 
     private final ClusterView here;
     private final ClusterView kafka;
@@ -79,7 +81,7 @@ final class ReturnGroups {
         }
         List<Groups.Listed> listed = groups.list();
         waiting.keySet().retainAll(listed.stream().map(Groups.Listed::id).collect(Collectors.toSet()));
-        Map<Groups.Listed, Map<TopicPartition, ClusterView.Commit>> commits = new HashMap<>();
+        Map<Groups.Listed, ClusterView.Positions> commits = new HashMap<>();
         shareGroups =
                 listed.stream().filter(group -> group.type() == GroupType.SHARE).toList();
         for (Groups.Listed group : listed) {
@@ -88,7 +90,7 @@ final class ReturnGroups {
                     && !ReturnProgress.isKeptIn(group.id())
                     && !waiting.containsKey(group.id())) {
                 try {
-                    commits.put(group, here.commits(group.id(), isFinal && GroupSnapshot.isStopped(group)));
+                    commits.put(group, here.positions(group.id(), isFinal && GroupSnapshot.isStopped(group)));
                 } catch (ClientException e) {
                     noteFailure(e, String.valueOf(e.getMessage()));
                 }
@@ -103,7 +105,12 @@ final class ReturnGroups {
             } else {
                 waiting.put(
                         group.id(),
-                        new GroupSnapshot(group, offsets, idle.copied().contains(group.id()), latestMarks));
+                        new GroupSnapshot(
+                                group,
+                                offsets.commits(),
+                                offsets.starts(),
+                                idle.copied().contains(group.id()),
+                                latestMarks));
             }
         });
         streamsGroups.clear();
@@ -191,14 +198,13 @@ final class ReturnGroups {
 
     Optional<Long> lowestOffset(TopicPartition partition) {
         return waiting.values().stream()
-                .flatMap(group -> Stream.ofNullable(group.commits().get(partition)))
-                .map(ClusterView.Commit::offset)
+                .flatMap(group -> group.position(partition).stream().boxed())
                 .min(Long::compare);
     }
 
     /** Whether the group reads a selected topic, or keeps its state in one. */
     private boolean isSelected(GroupSnapshot group) {
-        return group.commits().keySet().stream()
+        return group.positions(here.directory()).keySet().stream()
                         .anyMatch(id -> catalog.find(id).isPresent()
                                 || (!group.isCopy()
                                         && catalog.staying(id)
@@ -213,7 +219,7 @@ final class ReturnGroups {
     private Map<TopicPartition, ClusterView.Commit> plan(GroupSnapshot group, Consumer<String> obstacles) {
         boolean isSelected = isSelected(group);
         Map<TopicPartition, ClusterView.Commit> plan = new HashMap<>();
-        group.commits().forEach((id, commit) -> {
+        group.positions(here.directory()).forEach((id, commit) -> {
             catalog.find(id)
                     .filter(partition -> partition.isChecked && catalog.isOnKafka(id))
                     .ifPresent(partition -> plan.put(id, commit.movedTo(partition.kafkaOffset(commit.offset()))));
@@ -223,7 +229,7 @@ final class ReturnGroups {
                     .ifPresent(staying -> {
                         if (commit.offset() <= staying.sharedEnd() && catalog.isOnKafka(id)) {
                             plan.put(id, commit);
-                        } else if (isSelected && !isCommittedOnKafka(group, id, commit)) {
+                        } else if (isSelected && !group.isStart(id) && !isCommittedOnKafka(group, id, commit)) {
                             obstacles.accept("group %s cannot take its offsets in topic %s to Kafka: %s"
                                     .formatted(group.id(), id.topic(), staying.reason()));
                         }
@@ -272,7 +278,17 @@ final class ReturnGroups {
                         .ifPresent(partition -> held.computeIfAbsent(partition.id, first -> new ArrayList<>())
                                 .add(group.id()));
             });
+            if (commits.size() == GROUPS_PER_CLAIM) {
+                claimAndCommit(highestStaying, commits);
+            }
         }
+        claimAndCommit(highestStaying, commits);
+        held.forEach((partition, groups) -> problems.add(heldBy(partition, groups)));
+        return List.copyOf(problems);
+    }
+
+    /** Empties both collections. */
+    private void claimAndCommit(Map<TopicPartition, Long> highestStaying, List<Runnable> commits) {
         try {
             checks.claimGroupOffsets(highestStaying);
         } catch (ClientException e) {
@@ -282,8 +298,8 @@ final class ReturnGroups {
             problems.add("on Kafka, " + e.getMessage());
         }
         commits.forEach(Runnable::run);
-        held.forEach((partition, groups) -> problems.add(heldBy(partition, groups)));
-        return List.copyOf(problems);
+        commits.clear();
+        highestStaying.clear();
     }
 
     /** A topic that two applications' ids fit, as {@code billing} and {@code billing-v2}, counts for both. */
@@ -323,6 +339,9 @@ final class ReturnGroups {
         if (theirs.getOrDefault(id, ours).offset() <= ours.offset()) {
             return false;
         }
+        if (group.isStart(id)) {
+            return true;
+        }
         String text =
                 "group %s is further in topic %s on Kafka than here; delete its offsets in the cluster where they are wrong"
                         .formatted(group.id(), id.topic());
@@ -343,7 +362,10 @@ final class ReturnGroups {
             kafka.commit(group.id(), plan);
         } catch (ClientException e) {
             // A group that never left Kafka refuses the commit, and does not need it.
-            if (e.retriable() || !theirs.entrySet().containsAll(plan.entrySet())) {
+            boolean isNeeded = plan.entrySet().stream()
+                    .anyMatch(each ->
+                            !theirs.entrySet().contains(each) && !(group.isCopy() && group.isStart(each.getKey())));
+            if (e.retriable() || isNeeded) {
                 throw e;
             }
         }
