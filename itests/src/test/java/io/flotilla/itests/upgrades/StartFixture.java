@@ -69,7 +69,7 @@ record StartFixture(Clients clients) {
         assertThat(cli.out("group describe " + WORKERS)).containsPattern(TOPIC + " +2 +0 ");
         clients.produce(new TopicPartition(TOPIC, 1), "quiet");
         assertReads(READERS, TOPIC, "quiet");
-        clients.createTopic(AWAITED, 1);
+        cli.out("topic create " + AWAITED + " -p 1");
         clients.produce(new TopicPartition(AWAITED, 0), "first");
         assertReads(WAITING, AWAITED, "first");
     }
