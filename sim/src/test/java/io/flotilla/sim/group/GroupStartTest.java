@@ -218,6 +218,16 @@ class GroupStartTest {
         }
 
         @Test
+        void coverANewTopicIfAMemberJoinsBeforeItIsMatched() {
+            createWithRecord("orders-old");
+            awaitAssignment("orders-old", 0);
+            createWithRecord("orders-new");
+            awaitAssignment("orders-new", 0);
+
+            assertThat(offset("orders-new")).isZero();
+        }
+
+        @Test
         void endWithTheirLastMember() {
             createWithRecord("orders-old");
             awaitAssignment("orders-old", 0);

@@ -141,4 +141,10 @@ final class ConsumerRules implements GroupRules<ConsumerState, ConsumerMember, P
     private static Stream<TopicInfo> existing(Stream<String> names, MetadataImage image) {
         return names.map(image::topic).filter(Objects::nonNull);
     }
+
+    /** A pattern that the group already has covers new topics, even those that the coordinator has yet to match. */
+    @Override
+    public boolean mayWantOtherTopics(Roster<ConsumerState, ConsumerMember, PartitionId> group, ConsumerMember joiner) {
+        return !joiner.topics().isEmpty() || group.counts(Trait.REGEX).of(joiner.regex()) == 0;
+    }
 }

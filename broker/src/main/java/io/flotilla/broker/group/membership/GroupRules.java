@@ -66,4 +66,9 @@ public interface GroupRules<G, M, T extends Comparable<T>> {
     default int sessionTimeoutMs(M member, GroupLimits limits) {
         return limits.sessionTimeoutMs();
     }
+
+    /** Whether a joining member may want topics to which the group has not subscribed before. */
+    default boolean mayWantOtherTopics(Roster<G, M, T> group, M joiner) {
+        return true;
+    }
 }

@@ -115,7 +115,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         GroupLimits limits = rules.limits(before.id(), image);
         admit(before, heartbeat, image);
         M known = before.members().get(memberId);
-        if (heartbeat.joins()) {
+        if (heartbeat.joins() && rules.mayWantOtherTopics(before, member)) {
             change.onFinish(() -> context.members().get().memberJoined(before.id()));
         }
         if (!member.equals(known)) {
