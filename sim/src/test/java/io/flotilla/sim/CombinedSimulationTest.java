@@ -62,6 +62,8 @@ class CombinedSimulationTest {
     @Test
     void seedsReachEveryFeatureAndKnownFault() {
         Set<Object> missing = new LinkedHashSet<>(List.of(Reached.values()));
+        // It needs a rare coincidence, so GroupStartTest scripts it.
+        missing.remove(Reached.MISSED_BY_PATTERN);
         Stream.of(Excuse.values()).filter(Excuse::isKnownFault).forEach(missing::add);
         for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
             Outcome outcome = play(seed, planFor(missing.iterator().next()));

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A group starts at the first record of a partition that had none when the group began to read the topic, also if it was stopped.
+ *   <li>A pattern covers a new topic only while the group runs.
  *   <li>A group without any commit gets each start once. When it takes the partition again it may skip, but it gets no record twice.
  *   <li>A pause makes nobody skip. The command may repeat older records once, and brokers refuse no pause of a group that has committed.
  *   <li>If a deletion passes a group, it may skip the kept records too, unless it has committed and the deletion is the trim command's.
@@ -72,9 +73,16 @@ final class GroupAudit {
         boolean rewound;
         boolean committed;
 
+        /** Whether the group began to read before the partition had a record. */
+        boolean wasEmpty;
+
+        /** Whether only the running member's pattern ties the group to the partition. */
+        boolean needsMember;
+
         Track(PartitionKind kind) {
             this.kind = kind;
-            this.hasStart = kind != PartitionKind.WITH_HISTORY;
+            this.wasEmpty = kind != PartitionKind.WITH_HISTORY;
+            this.hasStart = wasEmpty;
         }
     }
 
@@ -83,6 +91,7 @@ final class GroupAudit {
     private final Findings findings;
     private final Map<Partition, Track> tracks = new TreeMap<>();
     private boolean hasCommitted;
+    private boolean hasNamedTopics;
     private @Nullable Pause pause;
 
     GroupAudit(String group, Commits commits, Findings findings) {
@@ -93,7 +102,14 @@ final class GroupAudit {
 
     /** The operator asks for a partition. */
     void creating(Partition partition, PartitionKind kind) {
-        tracks.put(partition, new Track(kind));
+        Track track = new Track(kind);
+        track.needsMember = kind == PartitionKind.NEW_TOPIC && !hasNamedTopics;
+        tracks.put(partition, track);
+    }
+
+    /** The coordinator has accepted a member that names the topics. */
+    void subscribedByName() {
+        hasNamedTopics = true;
     }
 
     /** The trim command begins to move the groups to an offset. */
@@ -133,7 +149,7 @@ final class GroupAudit {
 
     /** A broker has refused the pause. */
     void refused() {
-        if (hasCommitted) {
+        if (hasCommitted && tracks.values().stream().allMatch(track -> track.wasEmpty || track.committed)) {
             findings.object(group + " cannot be paused, although it has a position in each partition");
         } else {
             findings.reach(Reached.REFUSED_PAUSE);
@@ -146,7 +162,14 @@ final class GroupAudit {
 
     /** The consumer has joined as a new member, after a restart or the end of its session. */
     void joined() {
-        tracks.values().forEach(track -> track.hold = Hold.NONE);
+        for (Track track : tracks.values()) {
+            track.hold = Hold.NONE;
+            if (track.needsMember) {
+                track.needsMember = false;
+                track.wasEmpty = false;
+                track.hasStart = false;
+            }
+        }
     }
 
     /** The consumer has taken a partition, and asks for its offset. */
@@ -156,6 +179,7 @@ final class GroupAudit {
         track.hadStart = track.hasStart;
         track.hasStart = false;
         track.guarded = false;
+        track.needsMember = false;
     }
 
     void released(Partition partition) {
@@ -193,7 +217,7 @@ final class GroupAudit {
         if (offset > owed && (given || hasPosition(track))) {
             findings.object(skip(partition, owed, offset) + (track.releasedIn == null ? "" : " after a pause"));
         } else if (offset > owed && !given && track.kind != PartitionKind.WITH_HISTORY) {
-            findings.reach(Reached.RESET_WITHOUT_COMMIT);
+            findings.reach(track.wasEmpty ? Reached.RESET_WITHOUT_COMMIT : Reached.MISSED_BY_PATTERN);
         }
         track.rewound = given && track.mayRewind;
         track.mayRewind &= !given;
@@ -204,7 +228,7 @@ final class GroupAudit {
     }
 
     private boolean hasPosition(Track track) {
-        return track.committed || track.hadStart || (hasCommitted && track.kind != PartitionKind.WITH_HISTORY);
+        return track.committed || track.hadStart || (hasCommitted && track.wasEmpty);
     }
 
     /** A broker has called the consumer's position out of range, so it continues at the partition's end. */

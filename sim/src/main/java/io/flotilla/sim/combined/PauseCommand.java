@@ -8,6 +8,7 @@ import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -29,15 +30,28 @@ record PauseCommand(Stage stage, Admin admin, ShopGroup group) {
 
     /** Runs the command until it succeeds. Brokers refuse it if a member has used one of its starts before the pause. */
     void start(Runnable paused) {
+        setStarts(
+                group.audit()::pausing,
+                starts -> set(
+                        Pause.COMMAND,
+                        () -> admin.awaitPause(group.name(), () -> pin(starts, paused)),
+                        () -> start(paused)));
+    }
+
+    /** Gives the group a start wherever it has no position. */
+    void setStarts(Runnable done) {
+        setStarts(_ -> {}, _ -> done.run());
+    }
+
+    private void setStarts(Consumer<List<Partition>> beforeCommit, Consumer<Map<Partition, Long>> done) {
         List<Partition> partitions = partitions();
         Map<Partition, Long> starts = new TreeMap<>();
-        Runnable awaitMembers = () -> admin.awaitPause(group.name(), () -> pin(starts, paused));
         for (Partition partition : partitions) {
             admin.findEnds(partition, (start, _) -> {
                 starts.put(partition, start);
                 if (starts.size() == partitions.size()) {
-                    group.audit().pausing(partitions);
-                    pin(starts, () -> set(Pause.COMMAND, awaitMembers, () -> start(paused)));
+                    beforeCommit.accept(partitions);
+                    pin(starts, () -> done.accept(starts));
                 }
             });
         }

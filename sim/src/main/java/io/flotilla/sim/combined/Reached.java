@@ -9,6 +9,8 @@ public enum Reached {
     REFUSED_PAUSE,
     /** A group without any commit took a partition again, and skipped to its end. */
     RESET_WITHOUT_COMMIT,
+    /** A group with a pattern restarted before it found a new topic, and skipped to its end. */
+    MISSED_BY_PATTERN,
     PAUSED_QUEUE,
     RESTARTED_CLIENT,
     TRIMMED,

@@ -28,6 +28,7 @@ final class Subscriber implements GroupApplication {
     private final Set<Partition> read = new HashSet<>();
 
     private String memberId = "";
+    private boolean usesPattern;
 
     Subscriber(Stage stage, SimClient client, SoleMember.Subscription subscription, Commits commits, GroupAudit audit) {
         this.stage = stage;
@@ -48,11 +49,19 @@ final class Subscriber implements GroupApplication {
     }
 
     @Override
+    public void usesPattern() {
+        usesPattern = true;
+    }
+
+    @Override
     public void joined(String id, int epoch) {
         if (epoch == 0 || !id.equals(memberId)) {
             audit.joined();
         }
         // The coordinator knows the member only once it has an epoch.
+        if (epoch > 0 && !usesPattern) {
+            audit.subscribedByName();
+        }
         memberId = epoch == 0 ? "" : id;
     }
 

@@ -30,12 +30,13 @@ record TrimCommand(Stage stage, Admin admin, Partition partition, long below) {
         if (groups.isEmpty()) {
             done.run();
         } else {
-            move(groups.getFirst().name(), false, () -> moveEach(groups.subList(1, groups.size()), done));
+            move(groups.getFirst(), false, () -> moveEach(groups.subList(1, groups.size()), done));
         }
     }
 
     /** The coordinator refuses the seek while a member reads, and only then does the group need a pause. */
-    private void move(String group, boolean leased, Runnable done) {
+    private void move(ShopGroup reader, boolean leased, Runnable done) {
+        String group = reader.name();
         Runnable finish = leased ? () -> admin.configure(lease(group, 0), done) : done;
         admin.findListedOffset(group, partition, offset -> {
             if (offset < 0 || offset >= below) {
@@ -49,14 +50,17 @@ record TrimCommand(Stage stage, Admin admin, Partition partition, long below) {
                 }
                 finish.run();
             };
-            admin.seek(group, Map.of(partition, below), moved, () -> pause(group, () -> move(group, true, done)));
+            admin.seek(group, Map.of(partition, below), moved, () -> pause(reader, () -> move(reader, true, done)));
         });
     }
 
-    private void pause(String group, Runnable paused) {
+    private void pause(ShopGroup reader, Runnable paused) {
+        String group = reader.name();
         admin.describePause(
                 group,
-                status -> admin.configure(
-                        lease(group, status.nowMs() + LEASE_MS), () -> admin.awaitPause(group, paused)));
+                status -> admin.configureUnlessRefused(
+                        lease(group, status.nowMs() + LEASE_MS),
+                        () -> admin.awaitPause(group, paused),
+                        () -> new PauseCommand(stage, admin, reader).setStarts(() -> pause(reader, paused))));
     }
 }

@@ -52,6 +52,19 @@ class GroupAuditTest {
     }
 
     @Test
+    void aPatternIsOwedANewTopicOnlyWhileItsMemberRuns() {
+        GroupAudit restarted = new GroupAudit("g", Commits.ALL, findings);
+        restarted.creating(EVENTS, PartitionKind.NEW_TOPIC);
+        restart(restarted, 2);
+        assertFound();
+
+        GroupAudit running = new GroupAudit("g", Commits.ALL, findings);
+        running.creating(EVENTS, PartitionKind.NEW_TOPIC);
+        startAtEnd(running, 2);
+        assertFound("g skips offsets 0 to 1 of events-0");
+    }
+
+    @Test
     void aCommitInAnyPartitionKeepsAllStarts() {
         GroupAudit audit = reading(Commits.READ, PartitionKind.EMPTY);
         restart(audit, 5);
@@ -151,6 +164,7 @@ class GroupAuditTest {
 
     private GroupAudit audit(Commits commits, PartitionKind kind) {
         GroupAudit audit = new GroupAudit("g", commits, findings);
+        audit.subscribedByName();
         audit.creating(EVENTS, kind);
         return audit;
     }

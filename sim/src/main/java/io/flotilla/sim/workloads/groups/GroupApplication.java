@@ -14,6 +14,9 @@ public interface GroupApplication {
     /** Comes before the member takes partitions under this id and epoch, and may repeat. Epoch 0 means that it has yet to join. */
     default void joined(String memberId, int epoch) {}
 
+    /** The member subscribes by a pattern, and not by the topics' names. Comes before it joins. */
+    default void usesPattern() {}
+
     /** The member has taken a partition, and asks for its offset next. */
     default void taken(Partition partition) {}
 

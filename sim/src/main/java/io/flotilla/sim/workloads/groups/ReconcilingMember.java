@@ -74,6 +74,9 @@ final class ReconcilingMember implements GroupWorkload.Member {
         this.instanceId = random.nextInt(3) == 0 ? client.name() : null;
         this.assignor = random.nextInt(4) == 0 ? "range" : null;
         this.byRegex = random.nextInt(3) == 0;
+        if (byRegex) {
+            shared.application().usesPattern();
+        }
     }
 
     @Override
