@@ -81,8 +81,8 @@ class CombinedSimulationTest {
         switch (goal) {
             case Reached.RESUMED_AFTER_ADMIN_PAUSE, Reached.REFUSED_PAUSE ->
                 steps = EnumSet.of(Step.ADMIN_PAUSES, Step.GROWTH, Step.STOPPED_GROUPS);
-            case Reached.SAVED_LETTERS, Excuse.LETTER_OUTLIVES_TRIM -> steps = EnumSet.of(Step.TRIMS);
-            case Reached.SKIPPED_REPEATED_LETTER, Excuse.REDRIVEN_TWICE ->
+            case Reached.SAVED_LETTERS, Reached.ERASED_LETTERS -> steps = EnumSet.of(Step.TRIMS);
+            case Reached.SKIPPED_REPEATED_LETTER ->
                 steps = EnumSet.of(Step.CRASH_AFTER_LETTER, Step.INTERRUPTED_REDRIVES);
             default -> {}
         }
@@ -90,8 +90,8 @@ class CombinedSimulationTest {
                 steps,
                 goal == Excuse.DISTANT_CUT ? 80 : 1,
                 goal == Reached.TIERED ? Store.TIERS : Store.BACKUPS,
-                goal == Excuse.DELAY_OUTLASTS_JOB ? Retention.SHORTER_THAN_DELAY : Retention.HELD,
-                goal == Reached.REDROVE_REJECTED_JOB || goal == Excuse.OVERSIZED_LETTER);
+                goal == Reached.OUTLASTED_RETENTION ? Retention.SHORTER_THAN_DELAY : Retention.HELD,
+                goal == Reached.REDROVE_OVERSIZED_JOB);
     }
 
     /** Prints each result at once, so that a long run shows its progress. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;
-import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.RawConnection;
@@ -133,7 +132,7 @@ final class GiantRecordsTest {
     }
 
     @Test
-    void aDeadLetterThatDoesNotFitWaitsAndHoldsUpNoOther() throws Exception {
+    void aJobThatDoesNotFitTheHeapLeavesAPointer() throws Exception {
         String topic = "jobs";
         ShareConsumers queue = queue(topic);
         produce(topic, Giant.VALUE.batch());
@@ -149,12 +148,8 @@ final class GiantRecordsTest {
             });
         }
 
-        assertThat(Clients.values(clients.consume("dlq." + topic, 2))).containsExactly("value", "value");
-        Await.until(
-                "the group reports the giant",
-                () -> new Cli(clients)
-                        .out("group describe " + topic)
-                        .contains("cannot write the dead letter of offset 1"));
+        assertThat(clients.consume("dlq." + topic, 3).stream().map(letter -> letter.value()))
+                .containsExactly("value", null, "value");
     }
 
     @Test

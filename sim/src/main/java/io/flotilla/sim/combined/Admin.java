@@ -15,6 +15,8 @@ import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteRecordsResponse;
 import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
@@ -155,6 +157,43 @@ final class Admin {
                         .orElse(-1)));
     }
 
+    /** Finds a group's stable offset in a partition, with its metadata. */
+    void findOffset(String group, Partition partition, Consumer<OffsetFetchResponse.GroupPartition> found) {
+        ask(
+                group,
+                PlainRequests.fetchOffset(group, partition),
+                PlainRequests.OFFSET_FETCH_VERSION,
+                OffsetFetchResponse.class,
+                PlainRequests::errorOf,
+                response -> found.accept(response.groups()
+                        .getFirst()
+                        .topics()
+                        .getFirst()
+                        .partitions()
+                        .getFirst()));
+    }
+
+    /** Finds a share group's stored start offsets. */
+    void findQueueStarts(String group, Consumer<Map<Partition, Long>> found) {
+        var request = new DescribeShareGroupOffsetsRequest(
+                List.of(new DescribeShareGroupOffsetsRequest.Group(group, null)), false);
+        ask(
+                group,
+                request,
+                0,
+                DescribeShareGroupOffsetsResponse.class,
+                response -> response.groups().getFirst().errorCode(),
+                response -> {
+                    Map<Partition, Long> starts = new TreeMap<>();
+                    for (var topic : response.groups().getFirst().topics()) {
+                        topic.partitions()
+                                .forEach(each -> starts.put(
+                                        new Partition(topic.topicName(), each.partitionIndex()), each.startOffset()));
+                    }
+                    found.accept(starts);
+                });
+    }
+
     private <R extends ApiMessage> void ask(
             String group, ApiMessage request, int version, Class<R> type, ToIntFunction<R> errorOf, Consumer<R> found) {
         coordinator(group).call(request, version, type, errorOf, answer -> {
@@ -219,7 +258,13 @@ final class Admin {
     }
 
     void trim(Partition partition, long below, Runnable done) {
-        Runnable retry = () -> trim(partition, below, done);
+        trimUnlessRefused(
+                partition, below, done, () -> client.world().fail("brokers refuse to trim " + partition, null));
+    }
+
+    /** Deletes records, unless they have dead letters. */
+    void trimUnlessRefused(Partition partition, long below, Runnable done, Runnable refused) {
+        Runnable retry = () -> trimUnlessRefused(partition, below, done, refused);
         if (!directory.knows(partition)) {
             client.after(RETRY_MS, retry);
             return;
@@ -230,6 +275,10 @@ final class Admin {
                     ? ErrorCode.REQUEST_TIMED_OUT
                     : ErrorCode.of(
                             response.topics().getFirst().partitions().getFirst().errorCode());
+            if (error == ErrorCode.POLICY_VIOLATION) {
+                refused.run();
+                return;
+            }
             if (error != ErrorCode.NONE) {
                 directory.forget(partition);
             }

@@ -23,20 +23,10 @@ final class BackupCheck {
 
     private final Stage stage;
     private final CombinedPlan plan;
-    private boolean lettersPrecedeBackup;
 
     BackupCheck(Stage stage) {
         this.stage = stage;
         this.plan = stage.plan();
-    }
-
-    /** A broker has confirmed that a topic is saved from now on. */
-    void savedLate(String topic) {
-        if (topic.equals(Shop.TASKS)) {
-            String letters = Shop.lettersOf(topic).topic();
-            lettersPrecedeBackup = stage.cluster().running().stream()
-                    .anyMatch(broker -> broker.broker().image().topic(letters) != null);
-        }
     }
 
     /** Returns when the saved cut was taken, in milliseconds since 1970; 0 without one. */
@@ -66,8 +56,7 @@ final class BackupCheck {
         if (plan.store() == Store.TIERS || plan.has(Step.LATE_STORE)) {
             unsaved.reach(plan.store() == Store.TIERS ? Reached.TIERED : Reached.BACKED_UP_LATE);
         }
-        for (String topic : List.of(Shop.TASKS, Shop.NEW_TASKS)) {
-            Partition letters = Shop.lettersOf(topic);
+        for (Partition letters : Shop.BUILT_IN_LETTERS) {
             if (stage.oracle().highWatermark(letters) == 0) {
                 continue;
             }
@@ -75,10 +64,7 @@ final class BackupCheck {
             if (saved(image, letters).endOffset() >= stage.oracle().highWatermark(letters)) {
                 unsaved.reach(Reached.SAVED_LETTERS);
             } else {
-                unsaved.objectUnless(
-                        plan.store() == Store.TIERS || (topic.equals(Shop.TASKS) && lettersPrecedeBackup),
-                        Excuse.UNSAVED_LETTERS,
-                        "the store lacks the dead letters of " + topic);
+                unsaved.object("the store lacks the dead letters in " + letters);
             }
         }
         return unsaved;

@@ -23,7 +23,6 @@ final class Changes {
     private final Stage stage;
     private final CombinedPlan plan;
     private final Shop shop;
-    private final BackupCheck backups;
     private final Outages outages;
     private final int periodMs;
     private final RandomGenerator random;
@@ -31,11 +30,10 @@ final class Changes {
     private int admins;
 
     /** @param periodMs the time in which the changes start */
-    Changes(Stage stage, Shop shop, BackupCheck backups, Outages outages, int periodMs) {
+    Changes(Stage stage, Shop shop, Outages outages, int periodMs) {
         this.stage = stage;
         this.plan = stage.plan();
         this.shop = shop;
-        this.backups = backups;
         this.outages = outages;
         this.periodMs = periodMs;
         this.random = stage.world().newRandom();
@@ -140,7 +138,7 @@ final class Changes {
             long below = Math.max(start, end - 1 - random.nextInt(3));
             Runnable delete = () -> {
                 shop.trimming(partition, below);
-                admin.trim(partition, below, () -> {
+                new LetterTrim(stage, admin, partition, below).run(() -> {
                     shop.trimmed(partition, below);
                     done.run();
                 });
@@ -156,10 +154,7 @@ final class Changes {
     private void save(String topic) {
         schedule(
                 "saving " + topic,
-                (admin, done) -> admin.configure(ConfigRequests.topic(topic, plan.storeSettings()), () -> {
-                    backups.savedLate(topic);
-                    done.run();
-                }));
+                (admin, done) -> admin.configure(ConfigRequests.topic(topic, plan.storeSettings()), done));
     }
 
     private void pause(ShopGroup group) {

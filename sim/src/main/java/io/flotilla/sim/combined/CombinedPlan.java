@@ -67,7 +67,7 @@ public record CombinedPlan(
         NONE,
         /** It deletes old events, and waits for the queue's unfinished jobs. */
         HELD,
-        /** It waits for nobody, and the queue delays its jobs for longer than the topic keeps them. */
+        /** It names no holder, and the queue delays its jobs for longer than the topic keeps them. */
         SHORTER_THAN_DELAY
     }
 

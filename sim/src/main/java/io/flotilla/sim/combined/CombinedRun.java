@@ -49,7 +49,7 @@ public final class CombinedRun {
         this.backups = new BackupCheck(stage);
         this.pools = new PoolCheck(stage.findings());
         this.outages = new Outages(stage, 1_000 * PERIOD_SECONDS);
-        this.changes = new Changes(stage, shop, backups, outages, 1_000 * PERIOD_SECONDS);
+        this.changes = new Changes(stage, shop, outages, 1_000 * PERIOD_SECONDS);
         cluster.observe(broker -> {
             if (broker.isRunning()) {
                 broker.broker().memory().pools().forEach(pool -> pools.check(broker.id(), pool));

@@ -4,7 +4,6 @@ import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.share.QueueWorker;
 import io.flotilla.sim.workloads.share.QueueWorker.Delivery;
 import io.flotilla.sim.workloads.share.QueueWorker.Outcome;
-import io.flotilla.sim.world.Excuse;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,11 +12,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Checks that a worker does each acknowledged job, at once or after a redrive, unless a trim or an unheld retention deletes it. A finished
- * job never returns, a job that failed is redriven once, and a job that a trim has erased is not redriven. All jobs are written after the
+ * Checks that a worker does each acknowledged job, at once or after a redrive, unless a trim deletes it. Retention may take only a job that
+ * points to its record, or that nothing holds or delays. A finished job never returns, a job that failed is redriven once, and a job that a trim has erased is not redriven. All jobs are written after the
  * first worker has subscribed.
  */
 final class JobAudit implements QueueWorker.Jobs {
+    /** Retention waits this long for a worker to fetch a job whose delay has ended. */
+    private static final long FETCH_MS = 60_000;
+
     private record Place(Partition partition, long offset) {}
 
     private static final class Track {
@@ -44,12 +46,6 @@ final class JobAudit implements QueueWorker.Jobs {
 
     /** Where each redriven job was first delivered. */
     private final Map<String, Place> redriven = new HashMap<>();
-
-    /** The jobs of which a redrive has deleted a letter. */
-    private final Set<String> forgotten = new HashSet<>();
-
-    /** Those that a later redrive has sent nonetheless, by their new keys. */
-    private final Set<String> resent = new HashSet<>();
 
     JobAudit(CombinedPlan plan, Findings findings) {
         this.plan = plan;
@@ -83,19 +79,14 @@ final class JobAudit implements QueueWorker.Jobs {
         tracks.values().forEach(track -> track.hiddenBelow = track.erasedBelow);
     }
 
-    /** A redrive sends a job from its letter. The offset is the job's, and not the letter's. */
-    void redriving(String key, Partition partition, long offset) {
-        if (offset < track(partition).hiddenBelow && !plan.namesLetterTopic()) {
-            findings.excuse(Excuse.LETTER_OUTLIVES_TRIM);
+    /** A redrive sends a job from its letter in a built-in topic. The offset is the job's, and not the letter's. */
+    void redrivingBuiltIn(String key, Partition partition, long offset) {
+        if (offset < track(partition).hiddenBelow) {
+            findings.object("a redrive finds the erased job " + key);
         }
-        if (forgotten.contains(key)) {
-            resent.add(JobKind.redriven(key));
+        if (plan.namesLetterTopic()) {
+            findings.reach(Reached.REDROVE_OVERSIZED_JOB);
         }
-    }
-
-    /** A redrive deletes a letter of a job. */
-    void deletingLetter(String key) {
-        forgotten.add(key);
     }
 
     @Override
@@ -106,6 +97,10 @@ final class JobAudit implements QueueWorker.Jobs {
         }
         if (JobKind.isRedriven(job.key())) {
             returned(job.key(), place);
+        }
+        if (plan.delayMs() > CombinedPlan.RETENTION_MS
+                && plan.expires(job.partition().topic())) {
+            findings.reach(Reached.OUTLASTED_RETENTION);
         }
         Outcome outcome = JobKind.outcome(job);
         switch (outcome) {
@@ -118,7 +113,7 @@ final class JobAudit implements QueueWorker.Jobs {
 
     private void returned(String key, Place place) {
         if (!redriven.computeIfAbsent(key, _ -> place).equals(place)) {
-            findings.objectUnless(resent.contains(key), Excuse.REDRIVEN_TWICE, "job " + key + " was redriven twice");
+            findings.object("job " + key + " was redriven twice");
         }
         switch (JobKind.of(key)) {
             case POISON, LARGE_POISON -> findings.reach(Reached.REDROVE_EXHAUSTED_JOB);
@@ -145,15 +140,13 @@ final class JobAudit implements QueueWorker.Jobs {
 
     private void judge(String key, Place place, Findings undone) {
         Long expiredAt = expiredAtMs.get(place);
-        String dropped = "the queue has dropped job " + key + " at offset " + place.offset();
-        if (expiredAt != null && plan.retention() != CombinedPlan.Retention.HELD) {
-            if (expiredAt < plan.delayMs()) {
-                undone.excuse(Excuse.DELAY_OUTLASTS_JOB);
-            }
-        } else if (plan.namesLetterTopic()) {
-            undone.objectUnless(JobKind.of(key) == JobKind.LARGE_POISON, Excuse.OVERSIZED_LETTER, dropped);
-        } else {
-            undone.objectUnless(rejected.contains(key), Excuse.REJECTED_JOB, dropped);
+        boolean onlyPointedTo = rejected.contains(key) && !plan.namesLetterTopic();
+        boolean expiredRightly = expiredAt != null
+                && (onlyPointedTo
+                        || (plan.retention() != CombinedPlan.Retention.HELD && expiredAt >= plan.delayMs() + FETCH_MS));
+        if (!expiredRightly) {
+            undone.object("the queue has dropped job " + key + " at offset " + place.offset()
+                    + (expiredAt == null ? "" : ", which expired after " + expiredAt + " ms"));
         }
     }
 

@@ -18,6 +18,11 @@ public enum Reached {
     EXPIRED,
     REDROVE_EXHAUSTED_JOB,
     REDROVE_REJECTED_JOB,
+    /** A job whose copy did not fit the named topic returned from the built-in one. */
+    REDROVE_OVERSIZED_JOB,
+    /** A worker got a job that was older than its topic's retention when its delay ended. */
+    OUTLASTED_RETENTION,
+    ERASED_LETTERS,
     INTERRUPTED_REDRIVE,
     SKIPPED_REPEATED_LETTER,
     TIERED,

@@ -6,7 +6,6 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.queues.DeadLetter;
 import io.flotilla.client.queues.RecentLetters;
 import io.flotilla.sim.workloads.Directory;
-import io.flotilla.sim.workloads.GroupStart;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.workloads.transactions.TransactionalBatches.Write;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer;
@@ -21,13 +20,15 @@ import io.flotilla.wire.record.Records;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
  * One process of {@code flotilla group redrive}. It mirrors the steps of {@code Redrive}, whose blocking client cannot run in virtual time,
- * and shares the code that parses letters and finds repeated ones. Unlike the command, it always sends a letter's copy, and only a few in
- * each transaction. On its client's loop.
+ * and shares the code that parses letters and finds repeated ones. Unlike the command, it sends only a few in each
+ * transaction, and takes one topic after the other. On its client's loop.
  */
 final class RedriveCommand {
     private static final String ID = RedriveGroups.of(Shop.QUEUE);
@@ -48,6 +49,14 @@ final class RedriveCommand {
 
     /** The letters that the current partition had at the start. */
     private final List<DeadLetter> letters = new ArrayList<>();
+
+    private Map<Partition, Long> groupStarts = Map.of();
+
+    /** Of the current partition: the first letter that the stored position remembers, and the first whose job may get another. */
+    private long rememberedFrom;
+
+    private long firstRepeatable;
+    private long endOffset;
 
     private Runnable onStep = () -> {};
     private boolean ended;
@@ -80,7 +89,12 @@ final class RedriveCommand {
         partitions.addAll(letterPartitions);
         audit.redriveStarted();
         // Fencing comes first: until then, another redrive could still advance the position.
-        client.after(0, () -> producer.init(ifOk(this::nextPartition)));
+        client.after(
+                0,
+                () -> producer.init(ifOk(() -> admin.findQueueStarts(Shop.QUEUE, starts -> {
+                    groupStarts = starts;
+                    nextPartition();
+                }))));
     }
 
     private void nextPartition() {
@@ -90,18 +104,45 @@ final class RedriveCommand {
             return;
         }
         letters.clear();
-        new GroupStart(client, directory, ID, partition, GroupStart.Reset.EARLIEST)
-                .find(sent -> admin.findEnds(
-                        partition,
-                        (start, end) -> read(partition, start, end, () -> {
-                            letters.stream()
-                                    .filter(letter -> letter.offset() < sent)
-                                    .forEach(recent::add);
-                            deleteBelow(partition, sent);
-                        })));
+        admin.findOffset(
+                ID,
+                partition,
+                stored -> admin.findEnds(partition, (start, end) -> {
+                    long sent = Math.max(start, stored.committedOffset());
+                    String remembered = Objects.requireNonNullElse(stored.metadata(), "");
+                    rememberedFrom = Math.max(
+                            start, stored.committedOffset() - (remembered.isEmpty() ? 0 : Long.parseLong(remembered)));
+                    endOffset = end;
+                    var source = new TopicPartition(partition.topic(), partition.number());
+                    Consumer<Record> add =
+                            record -> DeadLetter.of(Shop.QUEUE, source, record).ifPresent(letters::add);
+                    read(partition, rememberedFrom, end, add, () -> begin(partition, sent));
+                }));
     }
 
-    private void read(Partition partition, long offset, long end, Runnable done) {
+    private void begin(Partition partition, long sent) {
+        firstRepeatable = letters.stream()
+                .filter(letter ->
+                        letter.origin().offset() >= groupStarts.getOrDefault(sourceOf(letter), Long.MAX_VALUE))
+                .mapToLong(DeadLetter::offset)
+                .findFirst()
+                .orElse(endOffset);
+        letters.stream().filter(letter -> letter.offset() < sent).forEach(recent::add);
+        letters.removeIf(letter -> letter.offset() < sent);
+        if (sent < endOffset) {
+            step(partition);
+        } else {
+            finishPartition(partition);
+        }
+    }
+
+    private static Partition sourceOf(DeadLetter letter) {
+        return new Partition(
+                letter.origin().partition().topic(), letter.origin().partition().partition());
+    }
+
+    /** Hands over the records in a range, but for those that are deleted meanwhile. */
+    private void read(Partition partition, long offset, long end, Consumer<Record> records, Runnable done) {
         if (offset >= end) {
             done.run();
             return;
@@ -110,71 +151,89 @@ final class RedriveCommand {
         client.call(directory.leader(partition), request, FetchResponse.class, TIMEOUT_MS, response -> {
             FetchResponse.Partition answer = PlainRequests.fetched(response);
             if (answer == null) {
-                end("cannot read " + partition);
+                admin.findEnds(partition, (start, _) -> {
+                    if (start > offset) {
+                        read(partition, start, end, records, done);
+                    } else {
+                        end("cannot read " + partition);
+                    }
+                });
                 return;
             }
             long next = offset;
-            var source = new TopicPartition(partition.topic(), partition.number());
             BatchCursor cursor = new BatchCursor().wrap(answer.records());
             while (cursor.next() == BatchCursor.Step.BATCH) {
                 Records.list(cursor.batch(), MAX_BATCH_BYTES).stream()
                         .filter(record -> record.offset() >= offset && record.offset() < end)
-                        .forEach(record ->
-                                DeadLetter.of(Shop.QUEUE, source, record).ifPresent(letters::add));
+                        .forEach(records);
                 next = cursor.batch().nextOffset();
             }
-            read(partition, next, end, done);
+            read(partition, next, end, records, done);
         });
     }
 
-    /** Deletes the letters that are sent, if the topic is built in, and goes on with the others. */
-    private void deleteBelow(Partition partition, long sent) {
-        List<DeadLetter> old =
-                letters.stream().filter(letter -> letter.offset() < sent).toList();
-        letters.removeAll(old);
-        if (old.isEmpty() || !BuiltInDeadLetterTopic.includes(partition.topic())) {
-            step(partition);
-            return;
+    /** Deletes the letters that no later redrive must remember, if the topic is built in. */
+    private void finishPartition(Partition partition) {
+        if (BuiltInDeadLetterTopic.includes(partition.topic()) && firstRepeatable > rememberedFrom) {
+            admin.trim(partition, firstRepeatable, this::nextPartition);
+        } else {
+            nextPartition();
         }
-        old.stream().map(DeadLetter::copy).forEach(job -> {
-            if (job != null) {
-                audit.deletingLetter(job.keyText());
-            }
-        });
-        admin.trim(partition, sent, () -> step(partition));
     }
 
     private void step(Partition partition) {
-        if (letters.isEmpty()) {
-            nextPartition();
-            return;
-        }
         onStep.run();
-        List<DeadLetter> next = letters.subList(0, Math.min(letters.size(), LETTERS_PER_TRANSACTION));
-        long position = next.getLast().offset() + 1;
+        List<DeadLetter> taken = letters.subList(0, Math.min(letters.size(), LETTERS_PER_TRANSACTION));
+        Queue<DeadLetter> next = new ArrayDeque<>(taken);
+        taken.clear();
+        boolean last = letters.isEmpty();
+        long position = last ? endOffset : letters.getFirst().offset();
+        String remembered = Long.toString(position - (last ? firstRepeatable : rememberedFrom));
         List<Write> jobs = new ArrayList<>();
-        next.forEach(letter -> addJob(letter, jobs));
-        Runnable commit = () -> producer.commit(ifOk(() -> deleteBelow(partition, position)));
+        Runnable commit = () -> producer.commit(ifOk(last ? () -> finishPartition(partition) : () -> step(partition)));
         Runnable send = () -> producer.send(jobs, TRANSACTION_TIMEOUT_MS, ifOk(commit));
-        producer.begin();
-        producer.sendOffset(ID, partition, position, ifOk(jobs.isEmpty() ? commit : send));
+        addJobs(next, jobs, () -> {
+            producer.begin();
+            producer.sendOffset(ID, partition, position, remembered, ifOk(jobs.isEmpty() ? commit : send));
+        });
     }
 
-    private void addJob(DeadLetter letter, List<Write> jobs) {
-        Record job = letter.copy();
-        if (job == null) {
+    private void addJobs(Queue<DeadLetter> next, List<Write> jobs, Runnable done) {
+        DeadLetter letter = next.poll();
+        if (letter == null) {
+            done.run();
             return;
         }
+        Runnable rest = () -> addJobs(next, jobs, done);
+        Record copy = letter.copy();
+        if (copy != null) {
+            addJob(letter, copy, jobs);
+            rest.run();
+            return;
+        }
+        long offset = letter.origin().offset();
+        admin.findEnds(
+                sourceOf(letter),
+                (start, _) -> read(
+                        sourceOf(letter),
+                        Math.max(start, offset),
+                        offset + 1,
+                        original -> addJob(letter, original, jobs),
+                        rest));
+    }
+
+    private void addJob(DeadLetter letter, Record job, List<Write> jobs) {
         if (recent.includes(letter, null)) {
             stage.findings().reach(Reached.SKIPPED_REPEATED_LETTER);
             return;
         }
         recent.add(letter);
-        TopicPartition origin = letter.origin().partition();
-        Partition source = new Partition(origin.topic(), origin.partition());
         stage.world().note(client.name() + " sends " + job.keyText() + " from letter " + letter.offset());
-        audit.redriving(job.keyText(), source, letter.origin().offset());
-        jobs.add(new Write(source, List.of(JobKind.redriven(job.keyText())), List.of()));
+        if (BuiltInDeadLetterTopic.includes(letter.partition().topic())) {
+            audit.redrivingBuiltIn(
+                    job.keyText(), sourceOf(letter), letter.origin().offset());
+        }
+        jobs.add(new Write(sourceOf(letter), List.of(JobKind.redriven(job.keyText())), List.of()));
     }
 
     private Consumer<Status> ifOk(Runnable next) {

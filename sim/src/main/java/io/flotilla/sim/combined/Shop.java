@@ -23,9 +23,16 @@ final class Shop {
     static final String QUEUE = "workers";
     static final String NAMED_LETTERS = "dlq.workers";
 
+    static final List<Partition> BUILT_IN_LETTERS = Stream.of(TASKS, NEW_TASKS)
+            .map(topic -> BuiltInDeadLetterTopic.of(topic, QUEUE))
+            .flatMap(copies -> Stream.of(copies, copies.ofRejected()))
+            .map(topic -> new Partition(topic.name(), 0))
+            .toList();
+
     /** Where the queue's dead letters may be. */
-    static final List<Partition> LETTERS =
-            List.of(lettersOf(TASKS), lettersOf(NEW_TASKS), new Partition(NAMED_LETTERS, 0));
+    static final List<Partition> LETTERS = Stream.concat(
+                    BUILT_IN_LETTERS.stream(), Stream.of(new Partition(NAMED_LETTERS, 0)))
+            .toList();
 
     /** The coordinator of all groups leads this partition. */
     static final Partition OFFSETS = new Partition("__consumer_offsets", 0);
@@ -63,7 +70,7 @@ final class Shop {
         return List.of(new Partition(topic, 0), new Partition(topic, 1));
     }
 
-    /** Returns the partition of a topic's built-in dead-letter topic. */
+    /** Returns the partition of the built-in topic that copies a topic's jobs. */
     static Partition lettersOf(String topic) {
         return new Partition(BuiltInDeadLetterTopic.of(topic, QUEUE).name(), 0);
     }

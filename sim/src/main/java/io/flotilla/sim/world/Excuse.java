@@ -37,12 +37,6 @@ public enum Excuse {
     UNFIT_FOLLOWER(18, "A broker gets no consumers back for a while after a fault."),
 
     // Known faults of the brokers and the tools, which only the ledger's combined run meets.
-    REJECTED_JOB("A queue that names no dead-letter topic discards a rejected job."),
-    OVERSIZED_LETTER("A job whose copy does not fit the named dead-letter topic cannot be redriven."),
-    DELAY_OUTLASTS_JOB("Retention deletes a job that the queue's delivery delay still withholds."),
-    REDRIVEN_TWICE("A redrive sends a job again, because an earlier one has deleted the job's first letter."),
-    LETTER_OUTLIVES_TRIM("A redrive finds the letter of a job that a trim has erased."),
-    UNSAVED_LETTERS("Dead letters have no backup if their source is tiered, or got its backup after them."),
     DISTANT_CUT("Brokers that are far apart save no cut while transactions commit."),
     STOP_WITHOUT_CUT("A clean stop takes no cut, so a restore gives up saved transactions.");
 

@@ -6,7 +6,6 @@ import io.flotilla.check.Partition;
 import io.flotilla.sim.combined.CombinedPlan.Retention;
 import io.flotilla.sim.combined.CombinedPlan.Store;
 import io.flotilla.sim.workloads.share.QueueWorker.Delivery;
-import io.flotilla.sim.world.Excuse;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -53,29 +52,22 @@ class JobAuditTest {
     }
 
     @Test
-    void aDeletedLetterExcusesASecondRedrive() {
-        JobAudit audit = withJob(POISON, Retention.NONE, false);
-        redrive(audit, 2);
-        audit.deletingLetter(POISON);
-        redrive(audit, 3);
-        assertExcused(findings, Excuse.REDRIVEN_TWICE);
-    }
-
-    @Test
-    void aRejectedJobIsExcusedOnlyWithoutANamedTopic() {
-        JobAudit builtIn = withJob(REJECTED, Retention.NONE, false);
-        assertDropped(builtIn);
+    void aRejectedJobMayExpireOnlyWithoutANamedTopic() {
+        JobAudit builtIn = withJob(REJECTED, Retention.HELD, false);
         deliver(builtIn, REJECTED, 1);
-        assertExcused(builtIn.undone(), Excuse.REJECTED_JOB);
+        assertDropped(builtIn);
+        builtIn.expired(TASKS, 1, CombinedPlan.RETENTION_MS);
+        assertFound(builtIn.undone());
 
-        JobAudit named = withJob(REJECTED, Retention.NONE, true);
+        JobAudit named = withJob(REJECTED, Retention.HELD, true);
         deliver(named, REJECTED, 1);
+        named.expired(TASKS, 1, CombinedPlan.RETENTION_MS);
         assertDropped(named);
     }
 
     @Test
-    void aLargeJobIsExcusedOnlyWithANamedTopic() {
-        assertExcused(withJob(LARGE, Retention.NONE, true).undone(), Excuse.OVERSIZED_LETTER);
+    void aLargeJobIsOwedWithAnyTopic() {
+        assertDropped(withJob(LARGE, Retention.NONE, true));
         assertDropped(withJob(LARGE, Retention.NONE, false));
     }
 
@@ -95,23 +87,23 @@ class JobAuditTest {
         assertFound(audit.undone());
         audit.redriveStarted();
         audit.erased(TASKS, 2);
-        audit.redriving(POISON, TASKS, 1);
+        audit.redrivingBuiltIn(POISON, TASKS, 1);
         assertFound(findings);
         audit.redriveStarted();
-        audit.redriving(POISON, TASKS, 1);
-        assertExcused(findings, Excuse.LETTER_OUTLIVES_TRIM);
+        audit.redrivingBuiltIn(POISON, TASKS, 1);
+        assertFound(findings, "a redrive finds the erased job job/POISON");
     }
 
     @Test
     void retentionMayDeleteAJobOnlyAfterItsDelayAndWithoutAHold() {
         JobAudit delayed = withJob(PLAIN, Retention.SHORTER_THAN_DELAY, false);
-        delayed.expired(TASKS, 1, 60_000);
+        delayed.expired(TASKS, 1, 70_000);
         assertFound(delayed.undone());
         delayed.expired(TASKS, 1, CombinedPlan.RETENTION_MS);
-        assertExcused(delayed.undone(), Excuse.DELAY_OUTLASTS_JOB);
+        assertDropped(delayed);
 
         JobAudit held = withJob(PLAIN, Retention.HELD, false);
-        held.expired(TASKS, 1, 60_000);
+        held.expired(TASKS, 1, 70_000);
         assertDropped(held);
     }
 
@@ -154,7 +146,7 @@ class JobAuditTest {
     }
 
     private static void redrive(JobAudit audit, long offset) {
-        audit.redriving(POISON, TASKS, 1);
+        audit.redrivingBuiltIn(POISON, TASKS, 1);
         deliver(audit, JobKind.redriven(POISON), offset);
     }
 
@@ -165,10 +157,5 @@ class JobAuditTest {
     private static void assertFound(Findings found, String... violations) {
         assertThat(found.violations()).containsExactly(violations);
         assertThat(found.excuses()).isEmpty();
-    }
-
-    private static void assertExcused(Findings found, Excuse excuse) {
-        assertThat(found.violations()).isEmpty();
-        assertThat(found.excuses()).containsExactly(excuse);
     }
 }

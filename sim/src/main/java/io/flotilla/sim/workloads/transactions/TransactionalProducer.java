@@ -235,7 +235,12 @@ public final class TransactionalProducer {
 
     /** Commits a group's offset as part of the transaction. */
     public void sendOffset(String group, Partition partition, long offset, Consumer<Status> done) {
-        Runnable commit = () -> commitOffset(group, partition, offset, done);
+        sendOffset(group, partition, offset, "", done);
+    }
+
+    /** Like the other {@code sendOffset}, with the offset's metadata. */
+    public void sendOffset(String group, Partition partition, long offset, String metadata, Consumer<Status> done) {
+        Runnable commit = () -> commitOffset(group, partition, offset, metadata, done);
         if (v2) {
             commit.run();
             return;
@@ -248,7 +253,7 @@ public final class TransactionalProducer {
                 answer -> onSuccess(commit, done).accept(status("AddOffsetsToTxn", answer.error())));
     }
 
-    private void commitOffset(String group, Partition partition, long offset, Consumer<Status> done) {
+    private void commitOffset(String group, Partition partition, long offset, String metadata, Consumer<Status> done) {
         started = true;
         TxnOffsetCommitRequest request = TxnOffsetCommitRequest.builder()
                 .transactionalId(id)
@@ -259,7 +264,7 @@ public final class TransactionalProducer {
                 .topics(List.of(new TxnOffsetCommitRequest.Topic(
                         partition.topic(),
                         new UUID(0, 0),
-                        List.of(new TxnOffsetCommitRequest.Partition(partition.number(), offset, -1, "")))))
+                        List.of(new TxnOffsetCommitRequest.Partition(partition.number(), offset, -1, metadata)))))
                 .build();
         groups.computeIfAbsent(group, key -> new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, key))
                 .call(
