@@ -66,14 +66,14 @@ record GroupFixture(Clients clients) {
         }
     }
 
-    /** Changes the data: it redrives the letter from its copy. */
+    /** Changes the data: it redrives the letter from its copy. Before format version 10, brokers did not mark their letters. */
     void assertWhole() {
         Cli cli = new Cli(clients);
         for (String protocol : PROTOCOLS) {
             assertThat(cli.out("group describe " + PAUSED + protocol)).containsPattern("The group is paus(ed|ing)");
         }
         cli.out("topic trim " + JOBS + " --all --ignore-groups");
-        cli.out("group redrive " + WORKERS + " --yes --allow-duplicates");
+        cli.out("group redrive " + WORKERS + " --yes --allow-duplicates --unverified send");
         assertThat(clients.consumeAll(JOBS)).singleElement().satisfies(job -> {
             assertThat(job.value()).isEqualTo("job");
             assertThat(job.headers().lastHeader("trace").value()).containsExactly(7);

@@ -23,7 +23,7 @@ record LetterFixture(Clients clients) {
     static final int SINCE_FORMAT = 10;
 
     private static final String JOBS = FeatureFixture.TOPIC_PREFIX + "failing";
-    private static final String WORKERS = "failing-workers";
+    private static final String WORKERS = "exhausting-workers";
     private static final String COPYING = "copying-workers";
 
     void write() throws Exception {
