@@ -18,6 +18,13 @@ data TopicStartValue versions 0 flexible 0+
 data LastJoinValue versions 0 flexible 0+
   metadataOffset  int64      # the end of the cluster metadata when the group's newest member joined
 
+# A record of __consumer_offsets with the key type 10003 and a GroupMetadataKey: the starts that members have fetched, in a group
+# that has committed nothing.
+data HandedStartsValue versions 0 flexible 0+
+  topics        []Topic
+    name        string
+    partitions  bytes        # a bit for each, the lowest first
+
 # Asks a share group's coordinator where the group starts if it has no state yet.
 api 32069 DescribeQueueStarts versions 0 flexible 0+
 request

@@ -47,7 +47,7 @@ final class Beginnings implements MemberListener {
     /** For some of {@link #changed}: the metadata offset at which a member joined. */
     private final Map<String, Long> joins = new HashMap<>();
 
-    /** Those of {@link #changed} that only have a new coordinator. Their members may have yet to fetch their starts. */
+    /** Those of {@link #changed} that only have a new coordinator. Their members may have to fetch a start again. */
     private final Set<String> inherited = new HashSet<>();
 
     private boolean loading = true;
@@ -68,7 +68,7 @@ final class Beginnings implements MemberListener {
         this.pending = new PendingStarts(context, facts, table, plugins, this::beginAfterRefresh);
     }
 
-    /** Continues what the previous coordinator left. Its members may have fetched the starts of their partitions there. */
+    /** Continues what the previous coordinator left. */
     void loaded() {
         loading = false;
         // A group's first rebalance had not ended. The starts wait for its members, and expire like those of any empty
@@ -79,15 +79,15 @@ final class Beginnings implements MemberListener {
                 .forEach(context.ids()::classicGroup);
         for (String groupId : context.ids().all()) {
             if (facts.hasMembers(groupId)) {
-                assumeHanded(groupId);
                 membersChanged(groupId);
                 inherited.add(groupId);
-            } else if (pending.isNeeded(groupId)) {
+            } else if (pending.isNeeded(groupId) || handed.hasAny(groupId)) {
                 membersChanged(groupId);
             }
         }
     }
 
+    /** Counts the starts of all partitions that members hold as fetched. */
     void assumeHanded(String groupId) {
         if (facts.isQueue(groupId) || facts.hasCommitted(groupId)) {
             return;

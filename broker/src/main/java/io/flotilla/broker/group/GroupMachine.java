@@ -86,6 +86,7 @@ public final class GroupMachine implements CoordinatorMachine {
     private final CopiedOffsets copied;
     private final CopiedStarts copiedStarts;
     private final StartTable startTable;
+    private final HandedStarts handed;
     private final Beginnings beginnings;
     private final StartRequests starts;
     private final RecoveredOffsets recovered;
@@ -128,8 +129,8 @@ public final class GroupMachine implements CoordinatorMachine {
         this.joins = new Joins(groups, settings, clock, random, timers, rebalances, account);
         this.membership = new Membership(groups, rebalances);
         GroupFacts facts = new GroupFacts(groups, ids, pending);
-        HandedStarts handed = new HandedStarts();
         this.startTable = new StartTable(context);
+        this.handed = new HandedStarts(timers, startTable);
         Starts derived = new Starts(context, facts, startTable);
         this.beginnings = new Beginnings(context, facts, startTable, derived, handed, plugins);
         this.starts = new StartRequests(context, facts, startTable, derived, handed, beginnings);
@@ -455,6 +456,7 @@ public final class GroupMachine implements CoordinatorMachine {
                 case GroupRecords.GROUP_TYPE -> replayGroup(GroupRecords.readGroupKey(key), record.value());
                 case StartRecords.TOPIC_START_TYPE, StartRecords.LAST_JOIN_TYPE ->
                     startTable.replay(recordType, key, record.value());
+                case StartRecords.HANDED_STARTS_TYPE -> handed.replay(key, record.value());
                 default ->
                     ids.types().stream()
                             .filter(type -> type.stores(recordType))

@@ -252,6 +252,16 @@ class StartsTest {
         }
 
         @Test
+        void aStartThatNoMemberHasFetchedOutlastsAFailoverAndARebalance() {
+            group.start("t");
+            group.logs.append("t", 1, 5);
+            group.failOver();
+            group.rejoin("t");
+
+            assertThat(group.fetch("t")).isEqualTo(BOTH_EMPTY_ONES);
+        }
+
+        @Test
         void aPartitionThatWasStillEmptyKeepsItsStart() {
             readWithoutCommit();
             group.stop();
@@ -312,6 +322,7 @@ class StartsTest {
         private void readWithoutCommit() {
             group.start("t");
             assertThat(group.fetch("t")).isEqualTo(BOTH_EMPTY_ONES);
+            group.bed.loop.advance(1);
             group.logs.append("t", 1, 5);
         }
     }

@@ -5,12 +5,16 @@ import static io.flotilla.broker.coordinator.MachineRecord.encode;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.internaltopic.PositionTerm;
 import io.flotilla.wire.message.GroupMetadataKey;
+import io.flotilla.wire.message.HandedStartsValue;
 import io.flotilla.wire.message.LastJoinValue;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.TopicStartKey;
 import io.flotilla.wire.message.TopicStartValue;
 import io.netty.buffer.ByteBuf;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,7 @@ public final class StartRecords {
     public static final short TOPIC_START_TYPE = 10_001;
 
     public static final short LAST_JOIN_TYPE = 10_002;
+    public static final short HANDED_STARTS_TYPE = 10_003;
 
     private static final short VERSION = 0;
     private static final byte AT = 0;
@@ -46,6 +51,25 @@ public final class StartRecords {
         return new MachineRecord(
                 encode(LAST_JOIN_TYPE, new GroupMetadataKey(groupId), VERSION),
                 metadataOffset == null ? null : encode(VERSION, new LastJoinValue(metadataOffset), VERSION));
+    }
+
+    /** Takes partition numbers by topic name. None give the tombstone. */
+    public static MachineRecord handedStarts(String groupId, Map<String, BitSet> partitions) {
+        List<HandedStartsValue.Topic> topics = partitions.entrySet().stream()
+                .map(each -> new HandedStartsValue.Topic(
+                        each.getKey(), each.getValue().toByteArray()))
+                .toList();
+        return new MachineRecord(
+                encode(HANDED_STARTS_TYPE, new GroupMetadataKey(groupId), VERSION),
+                topics.isEmpty() ? null : encode(VERSION, new HandedStartsValue(topics), VERSION));
+    }
+
+    public static Map<String, BitSet> readHandedStarts(ByteBuf in) {
+        Map<String, BitSet> partitions = new TreeMap<>();
+        HandedStartsValue.read(in, in.readShort())
+                .topics()
+                .forEach(topic -> partitions.put(topic.name(), BitSet.valueOf(topic.partitions())));
+        return partitions;
     }
 
     public static TopicStartKey readTopicStartKey(ByteBuf in) {
