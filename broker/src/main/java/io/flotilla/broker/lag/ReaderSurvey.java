@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,7 +50,7 @@ public final class ReaderSurvey implements PartitionReaders {
     /** A group that is further behind has more than markers before it, so the log need not be read. */
     private static final int MAX_MARKERS = 16;
 
-    /** While coordinators do not answer, any partition may have delayed jobs. After this long, freeing the disks matters more. */
+    /** While a delaying queue's coordinators do not answer, any partition may have delayed jobs. After this long, freeing the disks matters more. */
     private static final long MAX_DOUBT_NANOS = TimeUnit.MINUTES.toNanos(30);
 
     private record Question(ReplicaView replica, long dueOffset, CompletableFuture<Answer> answer) {}
@@ -63,12 +64,13 @@ public final class ReaderSurvey implements PartitionReaders {
     private final Clock clock;
     private final ExpiredRecords expired;
     private final GroupConfigs configs;
+    private final CommitReader commits;
     private final LogThrottle logThrottle;
 
     /** Belongs to the loop. Unless it is empty, a request is scheduled. */
     private final List<Question> waiting = new ArrayList<>();
 
-    /** Belongs to the loop. Since when all surveys have been incomplete, if the last one was. */
+    /** Belongs to the loop. Since when all surveys have missed a delaying queue, if the last one did. */
     private OptionalLong incompleteSinceNanos = OptionalLong.empty();
 
     public ReaderSurvey(
@@ -77,7 +79,9 @@ public final class ReaderSurvey implements PartitionReaders {
             EventLoop loop,
             Clock clock,
             ExpiredRecords expired,
-            GroupConfigs configs) {
+            GroupConfigs configs,
+            CommitReader commits) {
+        this.commits = commits;
         this.configs = configs;
         this.view = view;
         this.brokers = brokers;
@@ -138,6 +142,20 @@ public final class ReaderSurvey implements PartitionReaders {
         return clock.nanoTime() - sinceNanos < MAX_DOUBT_NANOS ? longestWithheldMs() : 0;
     }
 
+    /** Asks for each by name, because a listing leaves out a queue whose state is away without saying so. Empty if one is. */
+    private CompletableFuture<Optional<List<Commit>>> readDelayingQueues() {
+        List<String> queues = view.image().configuredGroups().stream()
+                .filter(group -> withheldMs(group) > 0)
+                .toList();
+        return Futures.orElse(
+                Futures.gatherInSlices(loop, queues, commits::readShareGroup)
+                        .thenApply(all ->
+                                Optional.of(all.stream().flatMap(List::stream).toList())),
+                Optional.empty(),
+                loop,
+                TIMEOUT_MS);
+    }
+
     private void enqueue(Question question) {
         if (waiting.isEmpty()) {
             loop.schedule(this::askForWaiting, GATHER_MS);
@@ -170,8 +188,10 @@ public final class ReaderSurvey implements PartitionReaders {
                 false);
         List<Integer> alive =
                 view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
+        CompletableFuture<Optional<List<Commit>>> delayed = readDelayingQueues();
         Futures.then(
-                brokers.<ListReadersResponse>askAll(alive, ApiKey.LIST_READERS, request, TIMEOUT_MS),
+                brokers.<ListReadersResponse>askAll(alive, ApiKey.LIST_READERS, request, TIMEOUT_MS)
+                        .thenCombine(delayed, (responses, read) -> responses),
                 loop,
                 responses -> {
                     Collection<ListReadersResponse> all = responses.values();
@@ -179,7 +199,7 @@ public final class ReaderSurvey implements PartitionReaders {
                             || all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
                             || lacksLeader(view, TopicNames.CONSUMER_OFFSETS)
                             || lacksLeader(view, TopicNames.SHARE_GROUP_STATE);
-                    long doubtMs = doubtMs(incomplete);
+                    long doubtMs = doubtMs(delayed.join().isEmpty());
                     if (incomplete) {
                         questions.forEach(this::warnOfUnknownReaders);
                     }
@@ -192,6 +212,11 @@ public final class ReaderSurvey implements PartitionReaders {
                                             new PartitionId(reader.topicId(), reader.partition()),
                                             id -> new TreeMap<>())
                                     .merge(reader.groupId(), reader.offset(), Math::min));
+                    delayed.join()
+                            .orElse(List.of())
+                            .forEach(commit -> positions
+                                    .computeIfAbsent(commit.position().partition(), id -> new TreeMap<>())
+                                    .merge(commit.group(), commit.position().offset(), Math::min));
                     questions.forEach(each -> each.answer()
                             .complete(new Answer(
                                     positions.getOrDefault(each.replica().id(), Map.of()), doubtMs)));

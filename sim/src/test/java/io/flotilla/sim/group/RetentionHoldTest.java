@@ -14,6 +14,7 @@ import io.flotilla.sim.oracles.HoldOracle;
 import io.flotilla.sim.txn.ScriptedProducer;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
 import io.flotilla.wire.message.DescribeExpiredRequest;
@@ -135,6 +136,19 @@ class RetentionHoldTest {
         seekQueue(0);
         delayQueue("share.delivery.delay.ms", 60_000);
         cluster.broker(COORDINATOR).kill();
+        cluster.run(5_000);
+
+        expireAllUnlessHeldBy("");
+
+        assertThat(logStart()).isZero();
+    }
+
+    @Test
+    void andWhileTheirCoordinatorCannotReadTheQueuesState() {
+        start();
+        seekQueue(0);
+        delayQueue("share.delivery.delay.ms", 60_000);
+        cluster.network.block(SimBroker.host(1), SimBroker.host(COORDINATOR));
         cluster.run(5_000);
 
         expireAllUnlessHeldBy("");

@@ -56,7 +56,13 @@ public final class MaintenanceComponent implements Component {
         Metrics metrics = parts.metrics();
         this.listReaders = new ListReadersHandler(commits, parts.usage(), environment.clock());
         PartitionReaders readers = new ReaderSurvey(
-                parts.view(), parts.controller(), loop, environment.clock(), expired, new GroupConfigs(config));
+                parts.view(),
+                parts.controller(),
+                loop,
+                environment.clock(),
+                expired,
+                new GroupConfigs(config),
+                commits);
         this.retention = PeriodicTask.every(
                 loop, config.get(LogProperties.LOG_RETENTION_CHECK_MS), () -> enforceRetention(parts, readers));
         this.scrubber = new Scrubber(
