@@ -112,10 +112,17 @@ final class UndoOracle {
     private void checkDeletion(Truth truth, String key, ObjectName name) {
         Long deletedMs = truth.deletedMs.get(key);
         boolean isEarly = deletedMs == null
-                ? truth.committed.contains(name)
+                ? truth.committed.contains(name) && !isRewriteOfListed(truth, name)
                 : world.now() / SimWorld.MILLIS + maxClockLeadMs - deletedMs < truth.delayMs;
         if (isEarly && truth.delayMs > 0) {
             world.fail("object " + key + " is deleted before the delay of " + truth.delayMs + " ms has passed", null);
         }
+    }
+
+    /** A range lists each offset once. If it has the original, the rewrite without the deleted records adds nothing. */
+    private static boolean isRewriteOfListed(Truth truth, ObjectName name) {
+        return truth.deletedMs.keySet().stream()
+                .flatMap(key -> ObjectName.ofKey(key).stream())
+                .anyMatch(listed -> listed.baseOffset() == name.baseOffset() && listed.endOffset() == name.endOffset());
     }
 }
