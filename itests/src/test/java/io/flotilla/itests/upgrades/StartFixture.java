@@ -15,6 +15,7 @@ import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.store.FileObjectStore;
 import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.HandedStartsValue;
 import io.flotilla.wire.message.LastJoinValue;
 import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.StartRuns;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What data directories and their store hold from format version 10 on: the starts of a consumer group and of a queue, a start that awaits
- * its topic, and the groups' last joins. Change nothing here that an old fixture would contradict.
+ * its topic, the groups' last joins, and the starts that a group without commits has fetched. Change nothing here that an old fixture would contradict.
  */
 @NullMarked
 record StartFixture(Clients clients) {
@@ -40,6 +41,7 @@ record StartFixture(Clients clients) {
     private static final String AWAITED = FeatureFixture.TOPIC_PREFIX + "awaited";
     private static final String READERS = "starting-readers";
     private static final String WAITING = "waiting-readers";
+    private static final String WATCHERS = "watching-readers";
     private static final String WORKERS = "starting-workers";
     private static final Map<String, Object> AT_THE_END =
             Map.of("auto.offset.reset", "latest", "enable.auto.commit", false, "allow.auto.create.topics", false);
@@ -52,6 +54,7 @@ record StartFixture(Clients clients) {
         cli.out("group seek " + READERS + " --create consumer -t " + TOPIC + " --partition 0 --to-offset 1");
         try (PollingMember readers = PollingMember.of(clients, READERS, TOPIC, AT_THE_END);
                 PollingMember waiting = PollingMember.of(clients, WAITING, AWAITED, AT_THE_END);
+                PollingMember watchers = PollingMember.of(clients, WATCHERS, TOPIC, AT_THE_END);
                 KafkaShareConsumer<String, String> worker = new ShareConsumers(clients, WORKERS, TOPIC).join()) {
             Await.untilAsserted(() -> {
                 worker.poll(Duration.ofMillis(200));
@@ -59,6 +62,7 @@ record StartFixture(Clients clients) {
             });
             assertThat(readers.failure()).isNull();
             assertThat(waiting.failure()).isNull();
+            assertThat(watchers.failure()).isNull();
         }
     }
 
@@ -93,6 +97,13 @@ record StartFixture(Clients clients) {
                         key -> key.readShort() == StartRecords.LAST_JOIN_TYPE,
                         LastJoinValue::read))
                 .anyMatch(join -> join.metadataOffset() > 0);
+        assertThat(StoredLog.values(
+                        data,
+                        "__consumer_offsets",
+                        key -> key.readShort() == StartRecords.HANDED_STARTS_TYPE,
+                        HandedStartsValue::read))
+                .flatMap(HandedStartsValue::topics)
+                .anyMatch(topic -> topic.name().equals(TOPIC));
         assertThat(savedStarts(data))
                 .anyMatch(start ->
                         start.groups().contains(READERS) && new StartRuns(start.runs()).equals(StartRuns.from(1)))
