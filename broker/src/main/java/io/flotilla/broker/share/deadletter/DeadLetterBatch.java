@@ -78,7 +78,7 @@ final class DeadLetterBatch implements AutoCloseable {
     }
 
     void compress() {
-        builder.compression(Compression.ZSTD);
+        builder.compression(Compression.GZIP);
     }
 
     /** From now on, leaves out the letters whose records are gone. */
