@@ -399,6 +399,18 @@ class RedriveTest {
     }
 
     @Test
+    void stopsBeforeRetentionCouldDeleteItsJobs() {
+        List<String> jobs = deadJobs(List.of("a".repeat(20_000), "b".repeat(20_000), "c".repeat(20_000)));
+        succeeds("topic alter @ -c retention.bytes=100000 --yes");
+
+        assertThat(run("group redrive @ --yes")).isOne();
+        assertThat(cli.err()).contains("half of the retention.bytes", "Stopped after 2 jobs");
+
+        succeeds("group redrive @ --yes");
+        assertThat(jobsFrom(3)).isEqualTo(jobs);
+    }
+
+    @Test
     void stopsBeforeAJobThatIsTooLarge() {
         List<String> jobs = deadJobs(
                 List.of("small", new Random(1).ints(1_000).boxed().toList().toString()));

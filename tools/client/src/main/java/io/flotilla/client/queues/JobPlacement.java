@@ -7,6 +7,7 @@ import io.flotilla.client.records.KeySample;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,9 @@ final class JobPlacement {
     private final Redrive.Options options;
     private final Map<String, RedriveTarget> targets = new TreeMap<>();
     private final Map<String, Boolean> existing = new HashMap<>();
+
+    /** The bytes of the jobs so far, at most. */
+    private final Map<TopicPartition, Long> written = new HashMap<>();
 
     /** By topic, what {@link OtherReaders} found. */
     private final Map<String, Optional<String>> otherReaders = new HashMap<>();
@@ -78,8 +82,21 @@ final class JobPlacement {
                 throw UnsendableException.tooLarge(letter, queue, target.topic(), options.dryRun());
             }
         }
+        if (!options.dryRun() && target.retentionBytes() >= 0) {
+            reserve(target, placed);
+        }
         jobs.computeIfAbsent(target, first -> new ArrayList<>()).add(placed);
         return true;
+    }
+
+    /** A redrive deletes the letters, so it must not make retention delete their jobs. A partition always takes one job. */
+    private void reserve(RedriveTarget target, NewRecord job) throws UnsendableException {
+        TopicPartition partition = new TopicPartition(target.topic(), Objects.requireNonNull(job.partition()));
+        long bytes = RedriveTarget.bytes(job, Compression.NONE);
+        long total = written.merge(partition, bytes, Long::sum);
+        if (total > bytes && !target.keeps(total)) {
+            throw UnsendableException.full(partition);
+        }
     }
 
     /** Whether a topic's jobs would reach other groups a second time, and the user has not accepted that. */

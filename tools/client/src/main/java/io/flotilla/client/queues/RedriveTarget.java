@@ -19,14 +19,19 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A topic that a redrive writes to. */
-record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean compacted) {
+/**
+ * A topic that a redrive writes to.
+ *
+ * @param retentionBytes for each partition; negative without a limit
+ */
+record RedriveTarget(String topic, int partitions, int maxMessageBytes, long retentionBytes, boolean compacted) {
     static RedriveTarget of(KafkaClient client, String topic) {
         Map<String, String> settings = new Configs(client).values(Configs.Resource.TOPIC, topic);
         return new RedriveTarget(
                 topic,
                 client.topic(topic, false).partitions().size(),
                 Integer.parseInt(Objects.requireNonNull(settings.get("max.message.bytes"))),
+                Long.parseLong(settings.getOrDefault("retention.bytes", "-1")),
                 settings.getOrDefault("cleanup.policy", "").contains("compact"));
     }
 
@@ -50,14 +55,24 @@ record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean 
         return fits(job, Compression.NONE) || fits(job, Compression.GZIP);
     }
 
+    /** Whether so many bytes of waiting jobs leave a partition as much again before retention deletes the first. */
+    boolean keeps(long bytes) {
+        return retentionBytes < 0 || bytes <= retentionBytes / 2;
+    }
+
     private boolean fits(NewRecord job, Compression compression) {
+        return bytes(job, compression) <= maxMessageBytes;
+    }
+
+    /** Returns the size of a batch with only this job. */
+    static int bytes(NewRecord job, Compression compression) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
             ByteBuf batch = builder.compression(compression)
                     .append(0, wrap(job.key()), wrap(job.value()), job.headers())
                     .build();
             int bytes = batch.readableBytes();
             batch.release();
-            return bytes <= maxMessageBytes;
+            return bytes;
         }
     }
 

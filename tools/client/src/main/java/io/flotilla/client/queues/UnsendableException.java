@@ -1,5 +1,7 @@
 package io.flotilla.client.queues;
 
+import io.flotilla.client.TopicPartition;
+
 /** The redrive must stop before a letter, until the user has decided about it. The message says how. */
 final class UnsendableException extends Exception {
     static final String UNVERIFIED_ADVICE =
@@ -50,6 +52,12 @@ final class UnsendableException extends Exception {
         return new UnsendableException(
                 "the job of %s exceeds max.message.bytes of %s; raise that, or choose another topic%s"
                         .formatted(name(letter), target, dryRun ? "" : howToSkip(letter, queue)));
+    }
+
+    static UnsendableException full(TopicPartition partition) {
+        return new UnsendableException(
+                "more jobs would fill over half of the retention.bytes of " + partition
+                        + ", which could delete them unread; redrive again once the workers have caught up, or raise that setting");
     }
 
     private static String name(DeadLetter letter) {
