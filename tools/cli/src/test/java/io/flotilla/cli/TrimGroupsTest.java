@@ -87,6 +87,22 @@ class TrimGroupsTest {
         }
     }
 
+    @Test
+    void aPausedGroupWithoutACommitGetsTheKeptRecords() {
+        broker.succeeds("topic create paused -p 1");
+        try (KafkaConsumer<String, String> consumer = broker.consumer("paused", RangeAssignor.class)) {
+            joinWithoutReading(consumer, "paused");
+            runWhilePolling(consumer, "group pause paused --yes", () -> {});
+            broker.produce("paused");
+
+            assertThat(runWhilePolling(consumer, "topic trim paused --before-offset 5", () -> {}))
+                    .contains("Moved 1 group");
+
+            broker.succeeds("group resume paused");
+            assertThat(readToTheEnd(consumer)).isEqualTo(KEPT);
+        }
+    }
+
     /** Brokers recognize Kafka Streams by its assignor's name. */
     public static final class StreamsAssignor extends RangeAssignor {
         @Override

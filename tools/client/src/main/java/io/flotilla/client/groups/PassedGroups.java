@@ -48,7 +48,7 @@ public final class PassedGroups {
     /** All readers of the topic, by id. */
     private final SortedMap<String, Group> readers = new TreeMap<>();
 
-    /** Of the stopped groups that have starts in the topic, by id. */
+    /** Of the idle groups that have starts in the topic, by id. */
     private final Map<String, Positions> withStarts = new HashMap<>();
 
     /** Reads all groups' offsets, with a few requests for each batch of groups. */
@@ -66,21 +66,26 @@ public final class PassedGroups {
         TopicDirectory directory = new TopicDirectory(List.of(topic));
         Map<StartRuns, StartRuns> distinct = new HashMap<>();
         SharedProgress shared = new SharedProgress();
-        List<Listed> stopped = found.listed().values().stream()
-                .filter(group ->
-                        group.type() != GroupType.SHARE && group.state().equals("Empty"))
+        List<Listed> groups = found.listed().values().stream()
+                .filter(group -> group.type() != GroupType.SHARE)
                 .toList();
-        for (List<Listed> batch : Groups.batches(stopped)) {
+        for (List<Listed> batch : Groups.batches(groups)) {
             client.retrying(() -> new CommittedOffsets(client, batch.getFirst().coordinator())
                             .positions(batch.stream().map(Listed::id).toList(), topic.name(), directory))
                     .forEach((id, positions) -> {
                         StartRuns starts = distinct.computeIfAbsent(positions.starts(), first -> first);
-                        if (starts.coversAny(topic.partitions().size())) {
+                        if (starts.coversAny(topic.partitions().size()) && isIdle(id)) {
                             withStarts.put(id, new Positions(positions.withOffset(), starts));
                             readers.computeIfAbsent(id, unlisted -> shared.share(waiting(id, starts)));
                         }
                     });
         }
+    }
+
+    /** Whether a group is stopped, or paused without a commit. A running group without commits may be far beyond its starts. */
+    private boolean isIdle(String id) {
+        return requireNonNull(found.listed().get(id)).state().equals("Empty")
+                || (!readers.containsKey(id) && new GroupPause(client, id).isInForce());
     }
 
     private Group waiting(String id, StartRuns starts) {
