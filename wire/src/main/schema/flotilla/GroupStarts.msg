@@ -8,6 +8,7 @@ data TopicStartKey versions 0
 data TopicStartValue versions 0 flexible 0+
   topicId           uuid     # zero while the topic does not exist
   changedMs         int64
+  repeated          bool     # the group has kept starts that a crashed member had fetched
   runs              []Run    # ascending from partition 0. Each lasts until the next, and the last has no end
     firstPartition  int32
     kind            int8     # 0: at the offset; 1: the reset policy decides; 2: the leader has yet to answer

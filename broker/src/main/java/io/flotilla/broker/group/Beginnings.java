@@ -50,6 +50,9 @@ final class Beginnings implements MemberListener {
     /** Those of {@link #changed} that only have a new coordinator. Their members may have to fetch a start again. */
     private final Set<String> inherited = new HashSet<>();
 
+    /** Those of {@link #changed} in which a member's session has timed out. */
+    private final Set<String> crashed = new HashSet<>();
+
     private boolean loading = true;
 
     Beginnings(
@@ -107,6 +110,12 @@ final class Beginnings implements MemberListener {
     }
 
     @Override
+    public void memberExpired(String groupId) {
+        crashed.add(groupId);
+        membersChanged(groupId);
+    }
+
+    @Override
     public void membersChanged(String groupId) {
         inherited.remove(groupId);
         if (!loading && changed.add(groupId) && changed.size() == 1) {
@@ -131,7 +140,10 @@ final class Beginnings implements MemberListener {
                 records.addAll(table.putLastJoin(groupId, joined));
             }
             records.addAll(begin(groupId, lastJoin, false));
-            if (!inherited.remove(groupId)) {
+            if (crashed.remove(groupId)) {
+                records.addAll(repeatOnce(groupId));
+            }
+            if (!inherited.remove(groupId) && !facts.awaitsRejoins(groupId)) {
                 records.addAll(beginAgain(groupId));
             }
         }
@@ -195,6 +207,21 @@ final class Beginnings implements MemberListener {
 
     private PartitionStart pendingNow(TopicInfo topic, int partition) {
         return new PartitionStart.Pending(logs.lastTerm(new PartitionId(topic.id(), partition)));
+    }
+
+    /**
+     * A member that crashed may have been about to commit, so the starts that the group has fetched serve again. They do so once in each
+     * topic, because a consumer that never commits may end by a kill each time.
+     */
+    private List<MachineRecord> repeatOnce(String groupId) {
+        List<MachineRecord> records = new ArrayList<>();
+        for (TopicInfo topic : starts.topics(groupId)) {
+            TopicStart start = starts.stored(groupId, topic);
+            if (start != null && !start.repeated() && handed.removeAll(groupId, topic.name())) {
+                records.addAll(table.put(groupId, topic.name(), start.asRepeated()));
+            }
+        }
+        return records;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.flotilla.broker.group;
 
 import io.flotilla.broker.group.classic.Group;
+import io.flotilla.broker.group.classic.GroupState;
 import io.flotilla.broker.group.classic.Subscription;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
@@ -48,6 +49,12 @@ record GroupFacts(Map<String, Group> groups, GroupIds ids, PendingOffsets pendin
         GroupType type = ids.typeOf(groupId);
         Group group = groups.get(groupId);
         return type == null ? group != null && !group.members().isEmpty() : type.hasMembers(groupId);
+    }
+
+    /** Whether a classic group waits for its members to join again. They commit before they do. */
+    boolean awaitsRejoins(String groupId) {
+        Group group = groups.get(groupId);
+        return group != null && group.state() == GroupState.PREPARING_REBALANCE;
     }
 
     /** Returns the topics that the members want. Those of a large classic group show only once its rebalance is over. */

@@ -125,7 +125,15 @@ public final class GroupMachine implements CoordinatorMachine {
                 history,
                 this::beginnings);
         this.pauses = new Pauses(groups, context, pending);
-        this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::shouldPause, history);
+        this.rebalances = new Rebalances(
+                groups,
+                settings,
+                clock,
+                timers,
+                maxBatchBytes,
+                context::shouldPause,
+                id -> beginnings().memberExpired(id),
+                history);
         this.joins = new Joins(groups, settings, clock, random, timers, rebalances, account);
         this.membership = new Membership(groups, rebalances);
         GroupFacts facts = new GroupFacts(groups, ids, pending);

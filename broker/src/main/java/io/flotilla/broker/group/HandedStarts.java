@@ -61,6 +61,16 @@ final class HandedStarts {
         }
     }
 
+    /** Returns whether the group had any in the topic. */
+    boolean removeAll(String groupId, String topic) {
+        Map<String, BitSet> topics = groups.get(groupId);
+        if (topics == null || topics.remove(topic) == null) {
+            return false;
+        }
+        changed(groupId);
+        return true;
+    }
+
     /** Removes and returns all of a group's, by topic name. */
     Map<String, BitSet> take(String groupId) {
         Map<String, BitSet> taken = groups.remove(groupId);

@@ -50,7 +50,7 @@ final class SharedRuns {
         heap.add(groupId, growth(start));
         Entry entry = entries.computeIfAbsent(start.runs(), runs -> new Entry(runs, groupId));
         entry.users++;
-        return new TopicStart(start.topicId(), start.changedMs(), entry.runs);
+        return new TopicStart(start.topicId(), start.changedMs(), start.repeated(), entry.runs);
     }
 
     void release(TopicStart start) {

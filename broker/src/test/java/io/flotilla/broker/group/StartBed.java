@@ -76,6 +76,11 @@ final class StartBed {
         bed.loop.advance(1);
     }
 
+    /** The consumer dies, and the coordinator notices. */
+    void crash() {
+        bed.loop.advance(2L * GroupBed.SESSION_MS);
+    }
+
     void failOver() {
         bed.failOver();
         bed.loop.advance(1);

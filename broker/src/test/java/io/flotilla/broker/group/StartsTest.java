@@ -234,6 +234,33 @@ class StartsTest {
         }
 
         @Test
+        void aCrashRepeatsAStartOnlyOnce() {
+            readWithoutCommit();
+            group.crash();
+            group.start("t");
+            assertThat(group.fetch("t")).isEqualTo(BOTH_EMPTY_ONES);
+            group.bed.loop.advance(1);
+
+            group.failOver();
+            group.crash();
+            group.start("t");
+            assertThat(group.fetch("t")).isEqualTo(Map.of(2, 0L));
+        }
+
+        @Test
+        void aCommitDuringTheRebalanceKeepsTheStarts() {
+            readWithoutCommit();
+            var second = group.bed.client("");
+            second.protocols = group.member.protocols;
+            var joining = second.join();
+            group.bed.loop.advance(1);
+            assertThat(joining).isNotDone();
+            group.commit("t", 0, 10);
+
+            assertThat(group.fetch("t")).isEqualTo(Map.of(0, 10L, 1, 0L, 2, 0L));
+        }
+
+        @Test
         void alsoAcrossARebalanceAndAFailover() {
             readWithoutCommit();
             group.failOver();

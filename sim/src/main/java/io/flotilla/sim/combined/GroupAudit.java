@@ -70,6 +70,10 @@ final class GroupAudit {
         /** The command warns that the group gets older records, so the next start that the coordinator gives may repeat them. */
         boolean mayRewind;
 
+        /** Whether the consumer took its position from the coordinator, which repeats one start after a crash. */
+        boolean given;
+
+        boolean repeated;
         boolean rewound;
         boolean committed;
 
@@ -219,6 +223,7 @@ final class GroupAudit {
         } else if (offset > owed && !given && track.kind != PartitionKind.WITH_HISTORY) {
             findings.reach(track.wasEmpty ? Reached.RESET_WITHOUT_COMMIT : Reached.MISSED_BY_PATTERN);
         }
+        track.given = given;
         track.rewound = given && track.mayRewind;
         track.mayRewind &= !given;
         track.releasedIn = null;
@@ -248,7 +253,12 @@ final class GroupAudit {
             findings.object(skip(partition, track.position, offset));
         }
         if (commits == Commits.NEVER && track.read.get(Math.toIntExact(offset)) && !track.rewound) {
-            findings.object(group + " rereads offset " + offset + " of " + partition);
+            if (track.given && !track.repeated) {
+                track.repeated = true;
+                track.rewound = true;
+            } else {
+                findings.object(group + " rereads offset " + offset + " of " + partition);
+            }
         }
         if (track.kind == PartitionKind.ADDED || track.kind == PartitionKind.NEW_TOPIC) {
             findings.reach(track.kind == PartitionKind.ADDED ? Reached.READ_ADDED_PARTITION : Reached.READ_NEW_TOPIC);

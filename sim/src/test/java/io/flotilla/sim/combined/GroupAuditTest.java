@@ -111,17 +111,19 @@ class GroupAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void aConsumerThatNeverCommitsReturnsToTheEndAndRereadsNothing(PartitionKind kind) {
+    void aConsumerThatNeverCommitsReturnsToTheEndAndRereadsOnlyOnce(PartitionKind kind) {
         GroupAudit audit = reading(Commits.NEVER, kind);
         restart(audit, 5);
+        reread(audit);
         assertFound();
         reread(audit);
         assertFound("g rereads offset 0 of events-0");
     }
 
     @Test
-    void itMayRereadOnceAfterThePauseCommand() {
+    void itMayRereadOnceMoreAfterThePauseCommand() {
         GroupAudit audit = reading(Commits.NEVER, PartitionKind.EMPTY);
+        reread(audit);
         audit.pinning(List.of(EVENTS));
         reread(audit);
         assertFound();

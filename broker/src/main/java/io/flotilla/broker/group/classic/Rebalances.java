@@ -16,6 +16,7 @@ import io.flotilla.wire.message.RebalanceCause;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,9 @@ public final class Rebalances {
     /** Takes a group's id and {@link Group#paused}. */
     private final BiPredicate<String, Boolean> isPaused;
 
+    /** Takes the id of a group in which a member's session has timed out. */
+    private final Consumer<String> onExpiry;
+
     private final RebalanceLog history;
 
     public Rebalances(
@@ -47,6 +51,7 @@ public final class Rebalances {
             Timers timers,
             IntSupplier maxBatchBytes,
             BiPredicate<String, Boolean> isPaused,
+            Consumer<String> onExpiry,
             RebalanceLog history) {
         this.groups = groups;
         this.settings = settings;
@@ -54,6 +59,7 @@ public final class Rebalances {
         this.timers = timers;
         this.maxBatchBytes = maxBatchBytes;
         this.isPaused = isPaused;
+        this.onExpiry = onExpiry;
         this.history = history;
         this.sessions = new Sessions(timers, this::sessionEnded);
     }
@@ -358,6 +364,7 @@ public final class Rebalances {
         if (group.removePending(memberId)) {
             completeIfAllJoined(group, effects);
         } else if (member != null && !member.isWaiting()) {
+            onExpiry.accept(groupId);
             remove(group, member, ErrorCode.UNKNOWN_MEMBER_ID, effects);
             left(group, new Trigger(RebalanceCause.SESSION_EXPIRED, member.asCause(), ""), effects);
         }

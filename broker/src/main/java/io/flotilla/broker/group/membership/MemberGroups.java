@@ -265,6 +265,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
             deadlines.remove(key);
             return Outcome.read(false);
         }
+        context.members().get().memberExpired(key.groupId());
         Change<G, M, T> change = draft(group);
         remove(change, List.of(key.memberId()), key.deadline().cause, key.deadline().reason);
         return change.finish(true);

@@ -43,7 +43,11 @@ public final class StartRecords {
         List<TopicStartValue.Run> runs =
                 start.runs().stream().map(StartRecords::encodeRun).toList();
         return new MachineRecord(
-                key, encode(VERSION, new TopicStartValue(start.topicId(), start.changedMs(), runs), VERSION));
+                key,
+                encode(
+                        VERSION,
+                        new TopicStartValue(start.topicId(), start.changedMs(), start.repeated(), runs),
+                        VERSION));
     }
 
     /** A null offset gives the tombstone. */
@@ -81,7 +85,7 @@ public final class StartRecords {
         List<TopicStart.Run> runs =
                 value.runs().stream().map(StartRecords::decodeRun).toList();
         try {
-            return new TopicStart(value.topicId(), value.changedMs(), runs);
+            return new TopicStart(value.topicId(), value.changedMs(), value.repeated(), runs);
         } catch (IllegalArgumentException e) {
             throw new MalformedMessageException(String.valueOf(e.getMessage()));
         }

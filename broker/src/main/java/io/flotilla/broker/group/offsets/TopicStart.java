@@ -19,10 +19,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param topicId {@link TopicPartition#NO_TOPIC_ID} if the group subscribed before the topic existed
  * @param changedMs when the group last began to read one of the partitions, in milliseconds since the epoch
+ * @param repeated whether the group has kept starts that a crashed member had fetched
  * @param runs ascending from partition 0; neighbours differ, and the last, which has no end, is {@link PartitionStart#FIRST_RECORD}
  */
 @NullMarked
-public record TopicStart(UUID topicId, long changedMs, List<Run> runs) {
+public record TopicStart(UUID topicId, long changedMs, boolean repeated, List<Run> runs) {
     /** The heap of the record, its id and its entry in a map, without its key and its runs. */
     public static final int OWN_BYTES = 104;
 
@@ -40,6 +41,10 @@ public record TopicStart(UUID topicId, long changedMs, List<Run> runs) {
 
     /** Returns the start of a group that knows so many partitions, and starts any further one at its first record. */
     public static TopicStart of(UUID topicId, long changedMs, int partitions, IntFunction<PartitionStart> known) {
+        return new TopicStart(topicId, changedMs, false, runs(partitions, known));
+    }
+
+    private static List<Run> runs(int partitions, IntFunction<PartitionStart> known) {
         List<Run> runs = new ArrayList<>();
         for (int partition = 0; partition <= partitions; partition++) {
             PartitionStart start = partition < partitions ? known.apply(partition) : PartitionStart.FIRST_RECORD;
@@ -47,7 +52,7 @@ public record TopicStart(UUID topicId, long changedMs, List<Run> runs) {
                 runs.add(new Run(partition, start));
             }
         }
-        return new TopicStart(topicId, changedMs, runs);
+        return runs;
     }
 
     /** Returns the start of a group that has only noticed the partitions from this positive number on being added. */
@@ -55,6 +60,7 @@ public record TopicStart(UUID topicId, long changedMs, List<Run> runs) {
         return new TopicStart(
                 topicId,
                 changedMs,
+                false,
                 List.of(new Run(0, PartitionStart.RESET), new Run(partition, PartitionStart.FIRST_RECORD)));
     }
 
@@ -71,12 +77,20 @@ public record TopicStart(UUID topicId, long changedMs, List<Run> runs) {
         int partitions = changes.keySet().stream()
                 .map(partition -> partition + 1)
                 .reduce(runs.getLast().firstPartition(), Math::max);
-        return of(topicId, newChangedMs, partitions, partition -> changes.getOrDefault(partition, of(partition)));
+        return new TopicStart(
+                topicId,
+                newChangedMs,
+                repeated,
+                runs(partitions, partition -> changes.getOrDefault(partition, of(partition))));
     }
 
     /** Returns this for the topic with that id, which it may have {@linkplain #awaitsTopic awaited}. */
     public TopicStart in(UUID id) {
-        return new TopicStart(id, changedMs, runs);
+        return new TopicStart(id, changedMs, repeated, runs);
+    }
+
+    public TopicStart asRepeated() {
+        return new TopicStart(topicId, changedMs, true, runs);
     }
 
     /** Visits, in order, those of a topic's first so many partitions that have one kind of start. */
