@@ -76,7 +76,9 @@ public final class PassedGroups {
                         StartRuns starts = distinct.computeIfAbsent(positions.starts(), first -> first);
                         if (starts.coversAny(topic.partitions().size()) && isIdle(id)) {
                             withStarts.put(id, new Positions(positions.withOffset(), starts));
-                            readers.computeIfAbsent(id, unlisted -> shared.share(waiting(id, starts)));
+                            if (!listsPosition(id)) {
+                                readers.put(id, shared.share(waiting(id, starts)));
+                            }
                         }
                     });
         }
@@ -85,7 +87,12 @@ public final class PassedGroups {
     /** Whether a group is stopped, or paused without a commit. A running group without commits may be far beyond its starts. */
     private boolean isIdle(String id) {
         return requireNonNull(found.listed().get(id)).state().equals("Empty")
-                || (!readers.containsKey(id) && new GroupPause(client, id).isInForce());
+                || (!listsPosition(id) && new GroupPause(client, id).isInForce());
+    }
+
+    private boolean listsPosition(String id) {
+        Group group = readers.get(id);
+        return group != null && group.partitions().stream().anyMatch(progress -> progress.offset() != null);
     }
 
     private Group waiting(String id, StartRuns starts) {
