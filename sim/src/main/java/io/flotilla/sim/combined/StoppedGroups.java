@@ -6,6 +6,7 @@ import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.ConfigRequests;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
  */
 final class StoppedGroups {
     private static final int GROUPS = 200;
+
+    /** With distant brokers, more commits on one connection would time out, and their retries would too. */
+    private static final int IN_FLIGHT = 10;
 
     /** For the members, offsets and share states that the run adds. */
     private static final long SPARE_BYTES = 32 << 10;
@@ -31,14 +35,16 @@ final class StoppedGroups {
     void start() {
         Map<Partition, Long> offsets = new TreeMap<>();
         Shop.firstPartitions(Shop.EVENTS).forEach(partition -> offsets.put(partition, 0L));
-        admin.client().after(0, () -> {
-            for (int i = 0; i < GROUPS; i++) {
-                admin.commit("finished-" + i, "", offsets, () -> {
-                    if (++committed == GROUPS) {
-                        // One broker may come to lead all coordinators.
-                        limit(pools().mapToLong(MemoryPool::usedBytes).sum() + SPARE_BYTES, () -> limited = true);
-                    }
-                });
+        admin.client().after(0, () -> IntStream.range(0, IN_FLIGHT).forEach(group -> commitFrom(group, offsets)));
+    }
+
+    private void commitFrom(int group, Map<Partition, Long> offsets) {
+        admin.commit("finished-" + group, "", offsets, () -> {
+            if (++committed == GROUPS) {
+                // One broker may come to lead all coordinators.
+                limit(pools().mapToLong(MemoryPool::usedBytes).sum() + SPARE_BYTES, () -> limited = true);
+            } else if (group + IN_FLIGHT < GROUPS) {
+                commitFrom(group + IN_FLIGHT, offsets);
             }
         });
     }
