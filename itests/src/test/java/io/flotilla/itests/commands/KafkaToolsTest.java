@@ -347,7 +347,7 @@ final class KafkaToolsTest {
             Command features = tool(TOOLS + "FeatureCommand").and("--bootstrap-server", cluster.bootstrap());
             assertThat(features.and("describe").run().orFail().output().replaceAll(" +", " "))
                     .contains(
-                            "flotilla.version SupportedMinVersion: 8 SupportedMaxVersion: 9 FinalizedVersionLevel: 8 Epoch: 1")
+                            "flotilla.version SupportedMinVersion: 8 SupportedMaxVersion: 10 FinalizedVersionLevel: 8 Epoch: 1")
                     .containsPattern(
                             "metadata.version .* SupportedMaxVersion: 4.4-IV2 FinalizedVersionLevel: 4.3-IV0 ");
             assertThat(features.and("upgrade", "--feature", "flotilla.version=10")
@@ -356,7 +356,7 @@ final class KafkaToolsTest {
                             .output())
                     .contains("flotilla.version was upgraded to 10.");
             Await.until(
-                    "the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 9);
+                    "the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 10);
         }
     }
 
