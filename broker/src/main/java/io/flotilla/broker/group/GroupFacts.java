@@ -51,10 +51,12 @@ record GroupFacts(Map<String, Group> groups, GroupIds ids, PendingOffsets pendin
         return type == null ? group != null && !group.members().isEmpty() : type.hasMembers(groupId);
     }
 
-    /** Whether a classic group waits for its members to join again. They commit before they do. */
+    /** Whether a classic group is about to have its members join again, if only for a newcomer that has just got its id. They commit before they do. */
     boolean awaitsRejoins(String groupId) {
         Group group = groups.get(groupId);
-        return group != null && group.state() == GroupState.PREPARING_REBALANCE;
+        return group != null
+                && (group.state() == GroupState.PREPARING_REBALANCE
+                        || !group.pending().isEmpty());
     }
 
     /** Returns the topics that the members want. Those of a large classic group show only once its rebalance is over. */

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where a group starts in partitions without an offset. */
 class StartsTest {
@@ -247,14 +249,16 @@ class StartsTest {
             assertThat(group.fetch("t")).isEqualTo(Map.of(2, 0L));
         }
 
-        @Test
-        void aCommitDuringTheRebalanceKeepsTheStarts() {
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void aCommitWhileAnotherMemberJoinsKeepsTheStarts(boolean asksForItsIdFirst) {
             readWithoutCommit();
             var second = group.bed.client("");
             second.protocols = group.member.protocols;
+            second.idRequired = asksForItsIdFirst;
             var joining = second.join();
             group.bed.loop.advance(1);
-            assertThat(joining).isNotDone();
+            assertThat(joining.isDone()).isEqualTo(asksForItsIdFirst);
             group.commit("t", 0, 10);
 
             assertThat(group.fetch("t")).isEqualTo(Map.of(0, 10L, 1, 0L, 2, 0L));
