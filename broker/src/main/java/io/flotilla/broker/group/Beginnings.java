@@ -241,9 +241,13 @@ final class Beginnings implements MemberListener {
             fetched.getOrDefault(topic.name(), new BitSet()).stream()
                     .filter(partition -> start != null && !(start.of(partition) instanceof PartitionStart.Reset))
                     .forEach(partition -> {
-                        changes.put(partition, pendingNow(topic, partition));
-                        if (isAssigned.test(topic, partition)) {
+                        boolean isHeld = isAssigned.test(topic, partition);
+                        if (isHeld) {
                             handed.add(groupId, topic, partition);
+                        }
+                        // A member that still reads the partition commits before it gives it up.
+                        if (!isHeld || !facts.keepsAssignments(groupId)) {
+                            changes.put(partition, pendingNow(topic, partition));
                         }
                     });
             if (start != null && !changes.isEmpty()) {

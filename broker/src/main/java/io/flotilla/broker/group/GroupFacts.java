@@ -59,6 +59,11 @@ record GroupFacts(Map<String, Group> groups, GroupIds ids, PendingOffsets pendin
                         || !group.pending().isEmpty());
     }
 
+    /** Whether members keep their partitions while others come and go. In a classic group, each may have to fetch its offsets again. */
+    boolean keepsAssignments(String groupId) {
+        return ids.typeOf(groupId) != null;
+    }
+
     /** Returns the topics that the members want. Those of a large classic group show only once its rebalance is over. */
     Set<String> subscribedTopics(String groupId) {
         GroupType type = ids.typeOf(groupId);

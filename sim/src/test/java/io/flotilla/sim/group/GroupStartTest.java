@@ -205,6 +205,8 @@ class GroupStartTest {
     /** The consumer protocol, in which the coordinator matches the pattern. */
     @Nested
     class Patterns {
+        private boolean isStatic;
+
         @Test
         void startANewTopicAtItsFirstRecordAndLeaveAnOlderOneToTheResetPolicy() {
             createWithRecord("orders-old");
@@ -238,6 +240,23 @@ class GroupStartTest {
             assertThat(offset("orders-new")).isEqualTo(-1);
         }
 
+        /** The first member commits when it gives a partition up, which is after the second has joined. */
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void useAStartUpOnlyWhenItsMemberGivesThePartitionUp(boolean staticMembers) {
+            isStatic = staticMembers;
+            cluster.createTopic("orders-empty", 1, 2, 3);
+            awaitAssignment("orders-empty", 0);
+            assertThat(offset("orders-empty")).isZero();
+            write("orders-empty", "first");
+
+            heartbeat("second", 0);
+            assertThat(offset("orders-empty")).isZero();
+
+            heartbeat("m", staticMembers ? -2 : -1);
+            assertThat(offset("orders-empty")).isEqualTo(-1);
+        }
+
         private void createWithRecord(String topic) {
             cluster.createTopic(topic, 1, 2, 3);
             write(topic, "first");
@@ -261,9 +280,14 @@ class GroupStartTest {
         }
 
         private ConsumerGroupHeartbeatResponse heartbeat(int epoch) {
+            return heartbeat("m", epoch);
+        }
+
+        private ConsumerGroupHeartbeatResponse heartbeat(String member, int epoch) {
             var request = ConsumerGroupHeartbeatRequest.builder()
                     .groupId(GROUP)
-                    .memberId("m")
+                    .memberId(member)
+                    .instanceId(isStatic ? member : null)
                     .memberEpoch(epoch);
             if (epoch == 0) {
                 request.rebalanceTimeoutMs(10_000).topicPartitions(List.of()).subscribedTopicRegex("orders-.*");
@@ -276,7 +300,7 @@ class GroupStartTest {
         }
     }
 
-    /** Returns what a consumer is told for a topic's first partition; -1 leaves it to its reset policy. */
+    /** Returns the offset that OffsetFetch gives for a topic's first partition; -1 leaves it to its reset policy. */
     private long offset(String topic) {
         return PlainRequests.committedOffset(succeed(
                 PlainRequests.fetchOffset(GROUP, new Partition(topic, 0)),

@@ -156,9 +156,11 @@ public final class Roster<G, M, T extends Comparable<T>> {
         return known == null ? Progress.joining() : known;
     }
 
-    /** Returns whether a member is assigned the thing or still revoking it. */
+    /** Returns whether a member is assigned the thing or still revoking it. A static member that is away does not count. */
     public boolean isHeld(T thing) {
-        return holders.getOrDefault(thing, TreePSet.empty()).stream().anyMatch(members::containsKey);
+        return holders.getOrDefault(thing, TreePSet.empty()).stream()
+                .anyMatch(holder ->
+                        members.containsKey(holder) && progress(holder).epoch() != StaticMembers.AWAY);
     }
 
     /** Returns the members, apart from this one, that are assigned the thing or still revoking it. */
