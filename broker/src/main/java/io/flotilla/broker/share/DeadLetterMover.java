@@ -269,7 +269,8 @@ final class DeadLetterMover {
     private void discardIfStalled(Delivery config) {
         if (services.clock().nanoTime() - firstFailureNanos >= MAX_STALL_NANOS
                 && window.unfinished() >= config.maxLocks()) {
-            lastFailure = warn("discards rejected jobs, because it " + lastFailure);
+            lastFailure = "discards rejected jobs, because it " + lastFailure;
+            services.logThrottle().log(LOG.atWarn(), "{}: share group {} {}", replica.name(), groupId, lastFailure);
             finish(waiting());
             onChanged.run();
         }

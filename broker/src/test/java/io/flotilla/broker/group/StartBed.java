@@ -113,7 +113,7 @@ final class StartBed {
                 .containsOnly(ErrorCode.NONE);
     }
 
-    /** Returns what a consumer is told for all partitions of a topic, without those in which it follows its reset policy. */
+    /** Returns the offsets that OffsetFetch gives for all partitions of a topic, without those in which it follows its reset policy. */
     Map<Integer, Long> fetch(String topic) {
         List<CommittedOffset> found = bed.ask(machine -> machine.fetch(GROUP, partitions(topic), true));
         Map<Integer, Long> offsets = new TreeMap<>();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A group starts at the first record of a partition that had none when the group began to read the topic, also if it was stopped.
  *   <li>A pattern covers a new topic only while the group runs.
  *   <li>A group without any commit gets each start once. When it takes the partition again it may skip, but it gets no record twice.
- *   <li>A pause makes nobody skip. The command may repeat older records once, and brokers refuse no pause of a group that has committed.
+ *   <li>No consumer skips a record because of a pause. The command may repeat older records once, and brokers refuse no pause of a group that has committed.
  *   <li>If a deletion passes a group, it may skip the kept records too, unless it has committed and the deletion is the trim command's.
  * </ul>
  */
