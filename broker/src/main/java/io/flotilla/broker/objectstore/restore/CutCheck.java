@@ -3,7 +3,6 @@ package io.flotilla.broker.objectstore.restore;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.wire.message.SavedCut;
 import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
 import java.time.Instant;
@@ -18,31 +17,33 @@ record CutCheck(SavedTopic topic, TopicCut ofTopic) {
 
     /** Returns the problem of one partition, in words for the operator. */
     Optional<String> problem(ObjectStore store, Origin source, RestorePoint saved) throws IOException {
-        PartitionCut partition = new PartitionCut(store, source, saved);
-        SavedCut cut = ofTopic.cut();
-        if (cut == null || !ofTopic.covers()) {
-            String text = "topic " + topic.name() + " has transactions"
-                    + (cut == null ? "" : ", and the cut does not cover it");
-            return partition.endsWithTransactions() ? Optional.of(text) : Optional.empty();
-        }
-        PartitionCut.Result result = partition.apply(ofTopic);
-        return result.obstacle()
-                .or(() -> age(cut, result.loss()))
-                .map(text -> topic.name() + "-" + source.partition() + ": " + text);
-    }
-
-    private Optional<String> age(SavedCut cut, PartitionCut.Loss loss) {
-        boolean mayBeCompacted =
-                loss.savedMs() > cut.keptUntilMs() && topic.cleanupPolicy().contains("compact");
-        if (loss.savedMs() <= cut.freshUntilMs() && !mayBeCompacted) {
+        PartitionCut partition = new PartitionCut(store, source, saved, ofTopic);
+        if (!(PartitionPlan.of(partition) instanceof PartitionPlan.Refuse refusal)) {
             return Optional.empty();
         }
-        return Optional.of("the cut of %s gives up %d offsets, which were saved until %s%s"
+        PartitionCut.Result result = partition.result(refusal.ifAccepted());
+        String name = topic.name() + "-" + source.partition() + ": ";
+        return Optional.of(
+                switch (refusal.reason()) {
+                    case NO_CUT ->
+                        "topic " + topic.name() + " has transactions"
+                                + (hasCut() ? ", and the cut does not cover it" : "");
+                    case RESTORED -> name + "it was itself restored after the cut";
+                    case RECOVERED -> name + "a forced recovery has changed it since the cut";
+                    case INCOMPLETE -> name + result.gap().orElseThrow();
+                    case OLD_CUT -> name + describe(result.loss());
+                });
+    }
+
+    private String describe(PartitionCut.Loss loss) {
+        return "the cut of %s gives up %d offsets, which were saved until %s%s"
                 .formatted(
-                        time(cut.takenMs()),
+                        time(ofTopic.takenMs()),
                         loss.offsets(),
                         time(loss.savedMs()),
-                        mayBeCompacted ? ", and compaction may have removed older values for them" : ""));
+                        ofTopic.mayBeCompactedBy(loss.savedMs())
+                                ? ", and compaction may have removed older values for them"
+                                : "");
     }
 
     private static Instant time(long epochMs) {

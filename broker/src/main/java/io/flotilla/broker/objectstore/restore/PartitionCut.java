@@ -3,6 +3,8 @@ package io.flotilla.broker.objectstore.restore;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.UnfinishedTransactions;
+import io.flotilla.broker.objectstore.restore.PartitionPlan.Extent;
+import io.flotilla.broker.objectstore.restore.PartitionPlan.Fact;
 import io.flotilla.broker.objectstore.undo.DeletedRange;
 import io.flotilla.broker.objectstore.undo.PartitionRescue;
 import io.flotilla.broker.objectstore.undo.UndoList;
@@ -19,12 +21,18 @@ import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Decides where a restore ends one partition, so that it splits no transaction; see docs/internals/cuts.md. Blocks. */
-final class PartitionCut {
+/**
+ * Reads the facts of one saved partition for its {@link PartitionPlan}, and carries the plan out; see docs/internals/cuts.md. Used once;
+ * blocks.
+ */
+final class PartitionCut implements PartitionPlan.Facts {
     /**
      * The saved records beyond the cut.
      *
@@ -37,9 +45,13 @@ final class PartitionCut {
     /**
      * The state in which the restored partition begins.
      *
-     * @param obstacle why it may have a part of a transaction, in words for the operator
+     * @param gap the first offsets below the cut that it lacks, in words for the operator
      */
-    record Result(RestorePoint base, Loss loss, Optional<String> obstacle) {}
+    record Result(RestorePoint base, Loss loss, Optional<String> gap) {
+        static Result all(RestorePoint saved) {
+            return new Result(saved, Loss.NONE, Optional.empty());
+        }
+    }
 
     /** What a cut would have said of a partition that was created after it. */
     private static final SavedCut.Partition EMPTY = new SavedCut.Partition(0, 0, 0, 0, false);
@@ -47,16 +59,69 @@ final class PartitionCut {
     private final ObjectStore store;
     private final Origin source;
     private final RestorePoint newest;
+    private final TopicCut topic;
+    private final boolean isListed;
+    private final SavedCut.Partition cut;
+    private final Map<Extent, Result> results = new EnumMap<>(Extent.class);
+    private @Nullable UndoList undoList;
 
     /** @param newest all that the store has of the partition */
-    PartitionCut(ObjectStore store, Origin source, RestorePoint newest) {
+    PartitionCut(ObjectStore store, Origin source, RestorePoint newest, TopicCut topic) {
         this.store = store;
         this.source = source;
         this.newest = newest;
+        this.topic = topic;
+        this.isListed = source.partition() < topic.partitions().size();
+        this.cut = isListed ? topic.partitions().get(source.partition()) : EMPTY;
+    }
+
+    @Override
+    public boolean holds(Fact fact) throws IOException {
+        return switch (fact) {
+            case UNCOVERED -> !topic.covers();
+            case RESTORED_SINCE ->
+                !isListed && new RestorePoints(store).base(source).isPresent();
+            case RECOVERED_SINCE -> isListed && RecoveryTerms.isRecoveryBetween(cut.term(), newest.term());
+            case HAD_TRANSACTIONS -> cut.transactional();
+            case ENDS_WITH_TRANSACTIONS -> endsWithTransactions();
+            case LOST_RECORDS ->
+                isTrimmed()
+                        || newest.endOffset() < cut.endOffset()
+                        || !deletedSince().isEmpty();
+            case TRIMMED -> isTrimmed();
+            // Compaction leaves only each producer's last marker, so an abort can be all that shows of its commits.
+            case TRANSACTIONS_FOLLOW ->
+                hasBatchFrom(
+                        isTrimmed() ? result(Extent.KEEP_ALL_WITH_TRIMMED).base() : newest,
+                        cut.endOffset(),
+                        RecordBatch::isTransactional);
+            case GAP_IN_TRIMMED -> result(Extent.KEEP_ALL_WITH_TRIMMED).gap().isPresent();
+            case GAP_BELOW_CUT -> result(Extent.END_AT_CUT).gap().isPresent();
+            case CUT_IS_OLD ->
+                topic.isOutdatedBy(result(Extent.END_AT_CUT).loss().savedMs());
+        };
+    }
+
+    /** Returns the partition with that extent. */
+    Result result(Extent extent) throws IOException {
+        Result result = results.get(extent);
+        if (result == null) {
+            result = switch (extent) {
+                case KEEP_ALL -> Result.all(newest);
+                case KEEP_ALL_WITH_TRIMMED -> restore(trimmedSince(), newest.endOffset(), newest.endOffset());
+                case END_AT_CUT -> restore(deletedSince(), cut.stableOffset(), cut.endOffset());
+            };
+            results.put(extent, result);
+        }
+        return result;
+    }
+
+    private boolean isTrimmed() {
+        return newest.startOffset() > cut.startOffset();
     }
 
     /** Whether the last saved records have transactions, which a restore without a cut could split. An earlier restore's are settled. */
-    boolean endsWithTransactions() throws IOException {
+    private boolean endsWithTransactions() throws IOException {
         long probe = new UnfinishedTransactions(store, newest).startOfProbe();
         return hasBatchFrom(newest, probe, PartitionCut::mayCommit)
                 && hasBatchFrom(newest, Math.max(probe, restoredEnd()), PartitionCut::mayCommit);
@@ -65,47 +130,6 @@ final class PartitionCut {
     /** An earlier restore adds abort markers after its base, so those prove no new transaction. */
     private static boolean mayCommit(RecordBatch batch) {
         return TransactionMarker.is(batch) ? TransactionMarker.parse(batch).commit() : batch.isTransactional();
-    }
-
-    /** Begins where the log began at the cut. Ends at the cut if its transactions may differ from the cut's, and otherwise at the last save. */
-    Result apply(TopicCut topic) throws IOException {
-        Result all = new Result(newest, Loss.NONE, Optional.empty());
-        if (!topic.covers()) {
-            return all;
-        }
-        boolean isListed = source.partition() < topic.partitions().size();
-        if (!isListed && new RestorePoints(store).base(source).isPresent()) {
-            // The cut knows neither its records nor its groups' offsets.
-            return new Result(newest, Loss.NONE, Optional.of("it was itself restored after the cut"));
-        }
-        SavedCut.Partition cut = isListed ? topic.partitions().get(source.partition()) : EMPTY;
-        if (isListed && RecoveryTerms.isRecoveryBetween(cut.term(), newest.term())) {
-            return cut.transactional() || endsWithTransactions()
-                    ? new Result(newest, Loss.NONE, Optional.of("a forced recovery has changed it since the cut"))
-                    : all;
-        }
-        // Trims and compaction can hide the transactions that followed the cut.
-        boolean hasChanged = cut.transactional()
-                && (newest.startOffset() > cut.startOffset()
-                        || newest.endOffset() < cut.endOffset()
-                        || !deletedSince(cut, topic.takenMs()).isEmpty());
-        if (!hasChanged) {
-            Result untrimmed = newest.startOffset() > cut.startOffset() ? withTrimmed(cut, topic.takenMs()) : all;
-            // Compaction leaves only each producer's last marker, so an abort can be all that shows of its earlier
-            // commits.
-            if (!hasBatchFrom(untrimmed.base(), cut.endOffset(), RecordBatch::isTransactional)) {
-                return untrimmed;
-            }
-        }
-        return restore(cut, deletedSince(cut, topic.takenMs()), cut.stableOffset(), cut.endOffset());
-    }
-
-    /** An application whose results return to the cut needs its input again. */
-    private Result withTrimmed(SavedCut.Partition cut, long takenMs) throws IOException {
-        List<DeletedRange> trimmed = deletedSince(cut, takenMs).stream()
-                .filter(range -> range.cause() == DeletedRange.Cause.LOG_START)
-                .toList();
-        return restore(cut, trimmed, newest.endOffset(), newest.endOffset());
     }
 
     /** Where the records end that a restore gave the partition; 0 if none did. */
@@ -136,22 +160,34 @@ final class PartitionCut {
     }
 
     /** The ranges with records that the log had at the cut, and that the backup may have lost since. The oldest come first. */
-    private List<DeletedRange> deletedSince(SavedCut.Partition cut, long takenMs) throws IOException {
-        return UndoList.read(store, source)
+    private List<DeletedRange> deletedSince() throws IOException {
+        return undoList()
                 .retain(range -> range.cause() == DeletedRange.Cause.LOG_START
                         ? range.endOffset() > cut.startOffset()
                         : range.endOffset() >= cut.endOffset() && newest.endOffset() > cut.stableOffset())
-                .retain(range -> range.deletedMs() >= takenMs || !isFromBeforeRecovery(range, cut))
+                .retain(range -> range.deletedMs() >= topic.takenMs() || !isFromBeforeRecovery(range))
                 .ranges();
     }
 
-    private static boolean isFromBeforeRecovery(DeletedRange range, SavedCut.Partition cut) {
+    private List<DeletedRange> trimmedSince() throws IOException {
+        return deletedSince().stream()
+                .filter(range -> range.cause() == DeletedRange.Cause.LOG_START)
+                .toList();
+    }
+
+    private UndoList undoList() throws IOException {
+        if (undoList == null) {
+            undoList = UndoList.read(store, source);
+        }
+        return undoList;
+    }
+
+    private boolean isFromBeforeRecovery(DeletedRange range) {
         return range.objects().stream().allMatch(object -> RecoveryTerms.isRecoveryBetween(object.term(), cut.term()));
     }
 
     /** Returns the log from the cut's start up to an offset. Each transaction below {@code stableOffset} has its marker below that. */
-    private Result restore(SavedCut.Partition cut, List<DeletedRange> deleted, long stableOffset, long toOffset)
-            throws IOException {
+    private Result restore(List<DeletedRange> deleted, long stableOffset, long toOffset) throws IOException {
         RestorePoint history = new PartitionRescue(store).join(deleted, newest, cut.startOffset(), toOffset);
         long start = Math.min(Math.max(history.startOffset(), cut.startOffset()), toOffset);
         long end = Math.max(start, Math.min(history.endOffset(), toOffset));
@@ -159,10 +195,10 @@ final class PartitionCut {
         long stable = end == toOffset ? stableOffset : history.tiered().stableOffset();
         RestorePoint part = history.between(start, stable, end);
         Loss loss = newest.endOffset() > end ? new Loss(newest.endOffset() - end, savedMs()) : Loss.NONE;
-        return new Result(new RestorePoints(store).adopt(part), loss, firstGap(part, cut));
+        return new Result(new RestorePoints(store).adopt(part), loss, firstGap(part));
     }
 
-    private static Optional<String> firstGap(RestorePoint part, SavedCut.Partition cut) {
+    private Optional<String> firstGap(RestorePoint part) {
         long next = cut.startOffset();
         for (RemoteObject object : part.objects()) {
             long first = Math.min(Math.max(object.baseOffset(), part.startOffset()), cut.endOffset());

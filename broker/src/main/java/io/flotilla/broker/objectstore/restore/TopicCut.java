@@ -22,9 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param cut null if the restore has none
  * @param covers whether the topic ends at it
  * @param partitions by number; the topic's other partitions are newer than the cut
+ * @param isCompacted whether compaction may remove values that the topic had at the cut
  */
-record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<SavedCut.Partition> partitions) {
-    static final TopicCut NONE = new TopicCut(null, new UUID(0, 0), false, List.of());
+record TopicCut(
+        @Nullable SavedCut cut,
+        UUID topicId,
+        boolean covers,
+        List<SavedCut.Partition> partitions,
+        boolean isCompacted) {
+    static final TopicCut NONE = new TopicCut(null, new UUID(0, 0), false, List.of(), false);
 
     private record Reader(String group, int partition) {}
 
@@ -47,12 +53,23 @@ record TopicCut(@Nullable SavedCut cut, UUID topicId, boolean covers, List<Saved
                 cut,
                 topicId,
                 listed.map(SavedCut.Topic::covered).orElse(topic.deletedMs() == 0),
-                listed.map(SavedCut.Topic::partitions).orElse(List.of()));
+                listed.map(SavedCut.Topic::partitions).orElse(List.of()),
+                topic.cleanupPolicy().contains("compact"));
     }
 
     /** In milliseconds since the epoch; 0 unless the cut covers the topic. */
     long takenMs() {
         return cut == null || !covers ? 0 : cut.takenMs();
+    }
+
+    /** Whether the cut is much older than records that were saved at this time, in milliseconds since the epoch. */
+    boolean isOutdatedBy(long savedMs) {
+        return cut != null && (savedMs > cut.freshUntilMs() || mayBeCompactedBy(savedMs));
+    }
+
+    /** Whether the undo lists may have dropped the values at the cut by this time. */
+    boolean mayBeCompactedBy(long savedMs) {
+        return cut != null && isCompacted && savedMs > cut.keptUntilMs();
     }
 
     /** Returns the topic's offsets in some folders, as they were saved. */

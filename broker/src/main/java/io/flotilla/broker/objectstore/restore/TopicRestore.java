@@ -239,8 +239,12 @@ public final class TopicRestore {
     private Part adopt(ObjectStore objects, UUID newId, int partition, TopicCut cut, boolean mayPassAborts)
             throws IOException {
         Origin source = new Origin(request.clusterId(), request.topicId(), partition);
-        PartitionCut.Result found =
-                new PartitionCut(objects, source, new RestorePoints(objects).find(source, supersededMs())).apply(cut);
+        RestorePoint saved = new RestorePoints(objects).find(source, supersededMs());
+        PartitionCut facts = new PartitionCut(objects, source, saved, cut);
+        // The sender has checked the plan, and accepts its risk. Without a cut there is nothing to choose.
+        PartitionCut.Result found = cut.cut() == null
+                ? PartitionCut.Result.all(saved)
+                : facts.result(PartitionPlan.of(facts).extent());
         RestorePoint base = found.base();
         UnfinishedTransactions unfinished = new UnfinishedTransactions(objects, base);
         if (!request.dryRun()) {
