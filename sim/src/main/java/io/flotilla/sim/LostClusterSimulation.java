@@ -28,11 +28,14 @@ import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.wire.message.StartRuns;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -244,10 +247,35 @@ public final class LostClusterSimulation {
                         new FolderWriter(0),
                         folder.prefix(),
                         newest,
-                        new SavedOffsets(saved.offsets(), saved.savedMs(), true, false, 0, List.of()));
+                        new SavedOffsets(offsetsWithStarts(folder, image), saved.savedMs(), true, false, 0, List.of()));
             }
             return true;
         });
+    }
+
+    /** Old formats have no starts. Release 0.9.0 saved an offset for each group and added partition instead. */
+    private static List<SavedOffsets.Offset> offsetsWithStarts(OffsetFolders.Folder folder, MetadataImage image) {
+        SavedOffsets saved = folder.saved();
+        Map<List<Object>, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
+        saved.offsets().forEach(offset -> offsets.put(keyOf(offset), offset));
+        for (SavedOffsets.Start start : saved.starts()) {
+            StartRuns runs = new StartRuns(start.runs());
+            for (Partition partition : Ledger.PARTITIONS) {
+                UUID topicId = origin(image, partition).topicId();
+                OptionalLong first = runs.at(partition.number());
+                if (topicId.equals(start.topicId()) && start.shared() == folder.shared() && first.isPresent()) {
+                    start.groups().stream()
+                            .map(group -> new SavedOffsets.Offset(
+                                    group, topicId, partition.number(), first.getAsLong(), "", 0, ""))
+                            .forEach(offset -> offsets.putIfAbsent(keyOf(offset), offset));
+                }
+            }
+        }
+        return List.copyOf(offsets.values());
+    }
+
+    private static List<Object> keyOf(SavedOffsets.Offset offset) {
+        return List.of(offset.group(), offset.topicId(), offset.partition());
     }
 
     private static Origin origin(MetadataImage image, Partition partition) {
