@@ -43,3 +43,4 @@ response
   limited          bool tag 21     # the sender lacks DESCRIBE on the cluster
   cutLagMs         int64 = -1 tag 22  # the age of the saved cut, or 0 if it has all that this broker leads; -1 without transactions
   cutObstacle      string? = null tag 23  # from the metadata leader: what keeps it from saving a newer cut
+  oldestCutMs      int64 tag 24    # from the metadata leader: the time of the oldest kept cut, since the epoch; 0 if none is kept

@@ -3,9 +3,12 @@ package io.flotilla.sim.objectstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.objectstore.backup.CutFolder;
+import io.flotilla.broker.objectstore.backup.CutHistory;
+import io.flotilla.broker.objectstore.backup.KeptCut;
 import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
+import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.Seeds;
@@ -24,6 +27,7 @@ import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteRecordsResponse;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.SavedCut;
 import java.util.List;
@@ -66,12 +70,56 @@ class CutRecordingTest {
     }
 
     @Test
-    void aClusterWithoutTransactionsTakesNoCut() {
+    void aClusterWithoutTransactionsAndDelayTakesNoCut() {
         configure(Map.of("backup.enable", "true"));
         cluster.run(3 * INTERVAL_MS);
 
         assertThat(savedCut()).isEmpty();
+        assertThat(keptTimes()).isEmpty();
         assertThat(statuses()).allMatch(status -> status.cutLagMs() == -1);
+    }
+
+    @Test
+    void aClusterWithoutTransactionsKeepsCutsForTheDeleteDelay() {
+        configure(Map.of("backup.enable", "true", "retention.ms", "1000000"));
+        setDelay(5 * INTERVAL_MS);
+        cluster.run(3 * INTERVAL_MS);
+        long first = keptTimes().getFirst();
+        configure(Map.of("retention.ms", "2000000"));
+        cluster.run(2 * INTERVAL_MS);
+
+        assertThat(keptAt(first).topics().get(origin().topicId()).retentionMs()).isEqualTo(1_000_000);
+        assertThat(keptAt(Long.MAX_VALUE).topics().get(origin().topicId()).retentionMs())
+                .isEqualTo(2_000_000);
+        assertThat(savedCut()).isEmpty();
+        assertThat(statuses()).allMatch(status -> status.cutLagMs() == -1);
+
+        cluster.run(5 * INTERVAL_MS);
+        assertThat(keptTimes()).hasSizeBetween(4, 6).doesNotContain(first);
+        assertThat(statuses().map(DescribeBackupResponse::oldestCutMs).filter(timeMs -> timeMs > 0))
+                .singleElement()
+                .matches(timeMs -> Math.abs(timeMs - keptTimes().getFirst()) < 2 * INTERVAL_MS);
+
+        setDelay(0);
+        cluster.run(INTERVAL_MS);
+        assertThat(keptTimes()).isEmpty();
+        assertThat(statuses()).allMatch(status -> status.oldestCutMs() == 0);
+    }
+
+    @Test
+    void anUndoListRemembersWhenItsLastForgottenRangeWasDeleted() {
+        configure(Map.of("backup.enable", "true"));
+        commit(producer("a"));
+        cluster.runUntil(() -> savedEnd() == 2);
+        trim(2);
+        cluster.runUntil(() -> !undoList().ranges().isEmpty());
+        long deletedMs = undoList().ranges().getLast().deletedMs();
+        assertThat(undoList().forgottenMs()).isZero();
+
+        for (int i = 0; i < 18; i++) {
+            cluster.run(INTERVAL_MS);
+        }
+        assertThat(undoList()).isEqualTo(new UndoList(List.of(), deletedMs));
     }
 
     @ParameterizedTest
@@ -211,8 +259,16 @@ class CutRecordingTest {
     }
 
     private void configure(Map<String, String> settings) {
+        alter(ConfigRequests.topic(OUT.topic(), settings));
+    }
+
+    private void setDelay(long delayMs) {
+        alter(ConfigRequests.allBrokers(Map.of("remote.storage.delete.delay.ms", String.valueOf(delayMs))));
+    }
+
+    private void alter(IncrementalAlterConfigsRequest request) {
         ErrorCode error = cluster.ask(
-                ConfigRequests.topic(OUT.topic(), settings),
+                request,
                 IncrementalAlterConfigsResponse.class,
                 answer -> answer.responses().get(0).errorCode());
         assertThat(error).isEqualTo(ErrorCode.NONE);
@@ -262,5 +318,22 @@ class CutRecordingTest {
 
     private long savedEnd() {
         return savedPartition().map(SavedCut.Partition::endOffset).orElse(-1L);
+    }
+
+    private UndoList undoList() {
+        return store.inspect(objects -> UndoList.read(objects, origin()));
+    }
+
+    private CutHistory history(ObjectStore objects) {
+        return new CutHistory(
+                objects, cluster.image(1).clusterId(), cluster.image(1).backupId());
+    }
+
+    private List<Long> keptTimes() {
+        return store.inspect(objects -> history(objects).times());
+    }
+
+    private KeptCut keptAt(long timeMs) {
+        return store.inspect(objects -> history(objects).before(timeMs)).orElseThrow();
     }
 }

@@ -20,7 +20,9 @@ public enum FormatGate {
     /** Every broker knows the topic for rejected jobs, derives both built-in topics' settings, and searches their letters. */
     LETTERS_FOLLOW_JOBS(10),
     /** Coordinators store where each group starts in a topic, and tell the leaders of a queue's partitions. */
-    GROUP_STARTS(10);
+    GROUP_STARTS(10),
+    /** Cuts have packed offsets and stay for the delete delay, and every undo list records what it has forgotten. */
+    CUT_HISTORY(10);
 
     /** The oldest format version that a broker writes or speaks: the previous release's. Older data has readers and one migration. */
     public static final int FLOOR = 8;

@@ -103,6 +103,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                                 .groupsLagMs(rest.offsetsBehindMs())
                                 .savesUsers(rest.savesUsers())
                                 .cutLagMs(rest.cutBehindMs())
+                                .oldestCutMs(rest.oldestCutMs())
                                 .cutObstacle(visible.all() ? rest.cutObstacle() : null))
                 .thenCombine(
                         undoable(led, state, visible),

@@ -162,7 +162,8 @@ public record Catalog(
         String[] parts = key.split("/", -1);
         boolean pastSettings = parts.length > 3 && parts[2].compareTo(Backups.TOPIC) > 0;
         boolean isOffsets = parts.length > 3 && OffsetFolders.KINDS.contains(parts[1] + "/");
-        return (isTopicOrState(key) || pastSettings || isOffsets) && parts[2].compareTo(Listings.END) < 0
+        boolean isHistory = parts.length > 3 && parts[1].startsWith(CutHistory.FOLDER);
+        return (isTopicOrState(key) || pastSettings || isOffsets || isHistory) && parts[2].compareTo(Listings.END) < 0
                 ? parts[0] + "/" + parts[1] + "/" + Listings.END
                 : key;
     }

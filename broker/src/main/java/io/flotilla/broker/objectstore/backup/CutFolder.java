@@ -24,6 +24,12 @@ public final class CutFolder {
         writer.save(store, prefix, revision, Folders.encodeMessage(cut));
     }
 
+    /** Needs format version 10. */
+    public static void save(ObjectStore store, FolderWriter writer, String prefix, Revision revision, PackedCut cut)
+            throws ObjectStoreException {
+        writer.save(store, prefix, revision, cut.encode());
+    }
+
     /** Saves another cluster's cut, unless the folder has it. The cuts of one cluster sort by their time. */
     public static void saveCopy(ObjectStore store, String prefix, SavedCut cut) throws ObjectStoreException {
         String key = prefix + new Revision(0, cut.takenMs());
@@ -38,6 +44,6 @@ public final class CutFolder {
      * @throws io.flotilla.log.remote.format.CorruptObjectException if the cut fails its check
      */
     public static Optional<SavedCut> read(ObjectStore store, String prefix) throws IOException {
-        return new Folders(store).newest(prefix, in -> SavedCut.read(in, Folders.VERSION));
+        return new Folders(store).newest(prefix, in -> PackedCut.read(in).unpack());
     }
 }

@@ -31,13 +31,16 @@ public final class Folders {
     /** The version of a revision that begins with its {@link ListPart}s. */
     private static final short VERSION_WITH_PARTS = 1;
 
+    /** The version of a {@link PackedCut}. An older release must refuse it, because it would miss the offsets. */
+    static final short VERSION_WITH_PACKED_OFFSETS = 2;
+
     /** How often a reader starts over because a save has deleted what it was reading. */
     private static final int MAX_RETRIES = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
     private static final int MAGIC = 0x464c424b; // "FLBK"
     private static final int CHECKED_FROM = 8;
-    private static final int HEADER_BYTES = CHECKED_FROM + Short.BYTES;
+    static final int HEADER_BYTES = CHECKED_FROM + Short.BYTES;
 
     /** Fits the manifest of four million objects. */
     private static final int MAX_BYTES = 256 << 20;
@@ -79,8 +82,12 @@ public final class Folders {
 
     /** Like the form with a writer, but takes the heap of one copy instead of up to three. */
     static byte[] encodeMessage(Message message) {
-        return encode(
-                Unpooled.buffer(HEADER_BYTES + message.size(VERSION)), VERSION, out -> message.write(out, VERSION));
+        return encode(VERSION, message.size(VERSION), out -> message.write(out, VERSION));
+    }
+
+    /** For a body whose size in bytes is known. */
+    static byte[] encode(short version, int size, Consumer<ByteBuf> writer) {
+        return encode(Unpooled.buffer(HEADER_BYTES + size), version, writer);
     }
 
     static byte[] encodeList(List<ListPart> parts, Consumer<ByteBuf> writer) {
@@ -242,10 +249,11 @@ public final class Folders {
             throw new CorruptObjectException(key, "fails its CRC");
         }
         short version = in.readShort();
-        if (version != VERSION && version != VERSION_WITH_PARTS) {
+        if (version < VERSION || version > VERSION_WITH_PACKED_OFFSETS) {
             throw new CorruptObjectException(
                     key,
-                    "has format version " + version + ", and this release reads up to version " + VERSION_WITH_PARTS);
+                    "has format version " + version + ", and this release reads up to version "
+                            + VERSION_WITH_PACKED_OFFSETS);
         }
         try {
             List<RemoteObject> older = new ArrayList<>();
@@ -258,12 +266,16 @@ public final class Folders {
         }
     }
 
-    /** Nothing saves an emptied list again, so a lifecycle rule will archive it. Its size tells all that it holds. */
+    /**
+     * Nothing saves an emptied undo list again, so a lifecycle rule will archive it. Its size tells that it has no range. Its forgotten
+     * time matters only for older cuts, which the rule has archived too.
+     */
     private ByteBuffer get(Listed object) throws ObjectStoreException {
         try {
             return store.get(object.key(), 0, (int) object.size());
         } catch (ObjectStoreException e) {
-            if (e.kind() == ObjectStoreException.Kind.ARCHIVED && object.size() == HEADER_BYTES) {
+            if (e.kind() == ObjectStoreException.Kind.ARCHIVED
+                    && (object.size() == HEADER_BYTES || object.size() == HEADER_BYTES + Long.BYTES)) {
                 return ByteBuffer.wrap(encode(empty -> {}));
             }
             throw e;

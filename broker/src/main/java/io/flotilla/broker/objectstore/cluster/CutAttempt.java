@@ -1,11 +1,14 @@
 package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.config.properties.UploadProperties;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.PackedCut;
+import io.flotilla.broker.objectstore.backup.PackedOffsets;
 import io.flotilla.broker.objectstore.write.TierSettings;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.txn.TransactionCoordinators;
@@ -24,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +53,7 @@ final class CutAttempt {
     /** Only those that lead something, because a broker that is down would use up the hold. */
     private final Set<Integer> brokers = new TreeSet<>();
 
-    private final List<SavedCut.Offset> offsets = new ArrayList<>();
+    private final List<PackedOffsets> offsets = new ArrayList<>();
     private final List<SavedCut.Position> positions = new ArrayList<>();
     private final Map<PartitionId, Mark> marks = new HashMap<>();
     /** The broker of each transaction coordinator that holds its commits. */
@@ -63,7 +67,7 @@ final class CutAttempt {
     }
 
     /** Takes the cut. A restore cannot use it before {@link #pollUploads} has found the uploads complete. */
-    CompletableFuture<SavedCut> take(LeaderTable leaders) {
+    CompletableFuture<PackedCut> take(LeaderTable leaders) {
         return CompletableFuture.completedFuture(leaders)
                 .thenAccept(this::findBrokers)
                 .thenCompose(nothing -> holdAndMark()
@@ -71,13 +75,15 @@ final class CutAttempt {
                                 .handle((answers, another) -> failure)
                                 .thenCompose(CompletableFuture::failedFuture)))
                 .thenCompose(nothing -> ask(CutStep.RELEASE))
-                .thenApply(answers -> {
+                .thenAccept(answers -> {
                     if (!coordinators(answers, scope.transactionCoordinators(), "lost its hold on commits")
                             .equals(holders)) {
                         throw new VoidCutException("a transaction coordinator has moved");
                     }
-                    return toSaved();
-                });
+                })
+                // A deposed leader would miss a new topic, or the first transactional producer.
+                .thenCompose(nothing -> context.controller().run(machine -> Outcome.read(true)))
+                .thenApplyAsync(confirmed -> toSaved(), context.loop());
     }
 
     private void findBrokers(LeaderTable leaders) {
@@ -93,7 +99,9 @@ final class CutAttempt {
     }
 
     private CompletableFuture<Void> holdAndMark() {
-        return ask(CutStep.HOLD_COMMITS)
+        return (scope.transactionCoordinators().isEmpty()
+                        ? CompletableFuture.<SortedMap<Integer, TakeCutResponse>>completedFuture(new TreeMap<>())
+                        : ask(CutStep.HOLD_COMMITS))
                 .thenCompose(answers -> {
                     holders = coordinators(
                             answers, scope.transactionCoordinators(), "has moved, or has a commit without its markers");
@@ -102,7 +110,7 @@ final class CutAttempt {
                 .thenCompose(answers -> {
                     coordinators(answers, scope.groupCoordinators(), "has no confirmed leader");
                     answers.values().forEach(answer -> {
-                        answer.offsets().forEach(this::add);
+                        offsets.add(pack(answer.offsets()));
                         answer.coordinators().forEach(this::add);
                     });
                     return ask(CutStep.MARK_LOGS);
@@ -111,9 +119,11 @@ final class CutAttempt {
                         answers.values().forEach(answer -> answer.marks().forEach(this::add)));
     }
 
-    private void add(TakeCutResponse.Offset each) {
-        offsets.add(new SavedCut.Offset(
+    private static PackedOffsets pack(List<TakeCutResponse.Offset> listed) {
+        PackedOffsets.Packer packer = new PackedOffsets.Packer();
+        listed.forEach(each -> packer.visit(
                 each.group(), each.topicId(), each.partition(), each.offset(), each.metadata(), each.shared()));
+        return packer.pack();
     }
 
     private void add(TakeCutResponse.Coordinator coordinator) {
@@ -147,10 +157,12 @@ final class CutAttempt {
         return found;
     }
 
-    private SavedCut toSaved() {
+    private PackedCut toSaved() {
         // A restore takes a partition that the cut does not list for one that was created after it.
         CutScope now = CutScope.of(context);
-        if (!now.logs().equals(scope.logs()) || !now.groupCoordinators().equals(scope.groupCoordinators())) {
+        if (!now.logs().equals(scope.logs())
+                || !now.groupCoordinators().equals(scope.groupCoordinators())
+                || !now.transactionCoordinators().equals(scope.transactionCoordinators())) {
             throw new VoidCutException("the cluster's topics have changed");
         }
         Set<UUID> covered = scope.covered().stream().map(TopicInfo::id).collect(Collectors.toSet());
@@ -163,13 +175,14 @@ final class CutAttempt {
         TierSettings settings = context.tier().settings();
         long delayMs = context.layers().apply(now.image()).value(UploadProperties.DELETE_DELAY_MS);
         long nowMs = context.nowMs();
-        return new SavedCut(
+        SavedCut cut = new SavedCut(
                 nowMs,
                 nowMs + settings.cutFreshMs(),
                 Deadlines.after(nowMs, Math.max(delayMs, settings.cutKeepMs())),
                 topics,
-                offsets,
+                List.of(),
                 positions);
+        return new PackedCut(cut, offsets);
     }
 
     private List<SavedCut.Partition> marksOf(TopicInfo topic) {

@@ -3,15 +3,25 @@ package io.flotilla.broker.objectstore.cluster;
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.CutFolder;
+import io.flotilla.broker.objectstore.backup.CutHistory;
+import io.flotilla.broker.objectstore.backup.PackedCut;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedCut;
+import io.flotilla.wire.message.SavedTopic;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +34,15 @@ final class CutBackups {
     /** A failed attempt may have held commits for long, so the next one waits for this part of the interval. */
     private static final int RETRIES_PER_INTERVAL = 4;
 
-    /** A cut that waits for its uploads. {@code revision} is that of the metadata after it. */
-    private record Pending(CutAttempt attempt, SavedCut cut, Revision revision) {}
+    /** A cut that waits for its uploads. {@code image} is the metadata after it, and {@code revision} its revision. */
+    private record Pending(CutAttempt attempt, PackedCut cut, MetadataImage image, Revision revision) {}
 
     private final BackupContext context;
     private final ControllerClient client;
     private final LeaderTable leaders;
     private final StateTakeover takeover;
     private final LongPredicate isMetadataSaved;
+    private final CutExpiry expiry;
 
     private @Nullable Pending pending;
     /** In monotonic time. */
@@ -51,6 +62,7 @@ final class CutBackups {
         this.leaders = leaders;
         this.takeover = takeover;
         this.isMetadataSaved = isMetadataSaved;
+        this.expiry = new CutExpiry(context);
     }
 
     /** What has kept this metadata leader from saving a newer cut, in words for the operator. */
@@ -58,11 +70,22 @@ final class CutBackups {
         return Optional.ofNullable(obstacle);
     }
 
-    /** Takes or saves a cut if that is due. Calls must not overlap. */
+    /** See {@link CutExpiry#oldestMs}. */
+    long oldestKeptMs() {
+        return expiry.oldestMs();
+    }
+
+    /** Takes, saves or deletes cuts if that is due. Calls must not overlap. */
     CompletableFuture<Void> poll() {
+        return advance().thenComposeAsync(nothing -> expiry.poll(), context.loop());
+    }
+
+    private CompletableFuture<Void> advance() {
         MetadataImage image = context.image();
         Revision revision = context.revision(image);
-        if (revision == null || image.backupId().equals(ZERO_UUID) || !CutScope.isNeeded(context)) {
+        if (revision == null
+                || image.backupId().equals(ZERO_UUID)
+                || !(CutScope.isNeeded(context) || CutScope.isKept(context))) {
             pending = null;
             obstacle = null;
             return completedFuture(null);
@@ -87,6 +110,7 @@ final class CutBackups {
                 .thenAccept(cut -> pending = new Pending(
                         attempt,
                         cut,
+                        context.image(),
                         context.tier().revision(term, context.image().offset())));
     }
 
@@ -101,19 +125,55 @@ final class CutBackups {
     }
 
     private CompletableFuture<Void> save(Pending next) {
-        String folder =
-                CutFolder.prefix(context.image().clusterId(), context.image().backupId());
-        return takeover.ensure(folder, PartitionId.METADATA, next.revision().term())
-                .thenCompose(nothing -> context.call(store -> {
-                    CutFolder.save(store, context.writer(), folder, next.revision(), next.cut());
-                    return folder;
-                }))
+        return saveAsNewest(next)
+                .thenCompose(saved -> keep(next))
                 .thenCompose(saved -> {
                     pending = null;
                     obstacle = null;
                     return next.attempt().announce();
                 })
                 .thenRun(() -> {});
+    }
+
+    /** Without transactions, a restore of the newest state takes all that is saved, and must find no cut. */
+    private CompletableFuture<?> saveAsNewest(Pending next) {
+        if (!context.tier().hasTransactions()) {
+            return completedFuture(null);
+        }
+        String folder = CutFolder.prefix(next.image().clusterId(), next.image().backupId());
+        boolean packs = context.tier().allows(FormatGate.CUT_HISTORY);
+        return takeover.ensure(folder, PartitionId.METADATA, next.revision().term())
+                .thenCompose(nothing -> context.call(store -> {
+                    if (packs) {
+                        CutFolder.save(store, context.writer(), folder, next.revision(), next.cut());
+                    } else {
+                        CutFolder.save(
+                                store,
+                                context.writer(),
+                                folder,
+                                next.revision(),
+                                next.cut().unpack());
+                    }
+                    return folder;
+                }));
+    }
+
+    private CompletableFuture<Void> keep(Pending next) {
+        MetadataImage image = next.image();
+        if (!CutScope.isKept(context) || !image.features().allows(FormatGate.CUT_HISTORY)) {
+            return completedFuture(null);
+        }
+        ConfigLayers layers = context.layers().apply(image);
+        return context.call(store -> {
+                    Map<UUID, SavedTopic> topics = new LinkedHashMap<>();
+                    for (SavedCut.Topic topic : next.cut().marks().topics()) {
+                        TopicInfo info = Objects.requireNonNull(image.topic(topic.topicId()));
+                        topics.put(info.id(), MetadataBackups.describe(info, image, layers));
+                    }
+                    new CutHistory(store, image.clusterId(), image.backupId()).save(next.cut(), topics);
+                    return next.cut().marks().takenMs();
+                })
+                .thenAccept(expiry::saved);
     }
 
     private @Nullable Void abandon(Throwable failure) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.cluster;
 
+import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -9,6 +10,7 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.txn.TransactionCoordinators;
+import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,10 +25,20 @@ record CutScope(MetadataImage image, List<TopicInfo> covered) {
         return new CutScope(context.image(), coveredTopics(context).toList());
     }
 
-    /** Whether the cluster has had a transactional producer, and saves records. */
+    /** Whether every restore needs a cut: the cluster has had a transactional producer, and saves records. */
     static boolean isNeeded(BackupContext context) {
-        return context.tier().takesCuts()
-                && coveredTopics(context).anyMatch(topic -> !topic.name().equals(TopicNames.SCHEMAS));
+        return context.tier().hasTransactions() && savesRecords(context);
+    }
+
+    /** Whether the cluster keeps its cuts for a restore to a time. */
+    static boolean isKept(BackupContext context) {
+        return context.tier().allows(FormatGate.CUT_HISTORY)
+                && context.layers().apply(context.image()).value(UploadProperties.DELETE_DELAY_MS) > 0
+                && savesRecords(context);
+    }
+
+    private static boolean savesRecords(BackupContext context) {
+        return coveredTopics(context).anyMatch(topic -> !topic.name().equals(TopicNames.SCHEMAS));
     }
 
     private static Stream<TopicInfo> coveredTopics(BackupContext context) {

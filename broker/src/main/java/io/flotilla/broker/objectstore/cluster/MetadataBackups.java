@@ -269,7 +269,7 @@ final class MetadataBackups {
                 stopped);
     }
 
-    private static SavedTopic describe(TopicInfo topic, MetadataImage image, ConfigLayers layers) {
+    static SavedTopic describe(TopicInfo topic, MetadataImage image, ConfigLayers layers) {
         List<SavedTopic.Config> configs = topic.configs().entrySet().stream()
                 .map(entry -> new SavedTopic.Config(entry.getKey(), entry.getValue()))
                 .toList();

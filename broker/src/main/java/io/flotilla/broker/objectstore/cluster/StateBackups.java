@@ -57,13 +57,15 @@ public final class StateBackups {
      * @param offsetsBehindMs of this broker's coordinators
      * @param cutBehindMs the age of the saved cut, unless it has all that this broker leads; -1 if the cluster needs no cut
      * @param cutObstacle what keeps the metadata leader from saving a newer cut, or null
+     * @param oldestCutMs the time of the oldest kept cut, since the epoch; 0 without one, and unless this broker leads the metadata
      */
     public record Status(
             long clusterBehindMs,
             long offsetsBehindMs,
             boolean savesUsers,
             long cutBehindMs,
-            @Nullable String cutObstacle) {}
+            @Nullable String cutObstacle,
+            long oldestCutMs) {}
 
     public StateBackups(
             BackupContext context,
@@ -206,7 +208,8 @@ public final class StateBackups {
                 hasAllOffsets && !audit.isInDoubt() ? 0 : Math.max(1, offsets.behindMs()),
                 context.layers().apply(context.image()).value(UploadProperties.BACKUP_USERS),
                 cutBehindMs,
-                cuts.obstacle().orElse(null));
+                cuts.obstacle().orElse(null),
+                cuts.oldestKeptMs());
     }
 
     /** Reads a running cluster's saved state and offsets, and names the objects that are corrupt or missing. Blocks. */

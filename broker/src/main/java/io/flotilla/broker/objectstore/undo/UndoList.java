@@ -20,12 +20,19 @@ import java.util.stream.Stream;
  * The deleted ranges of one partition whose objects must stay in the store. Immutable; methods that take the store block.
  *
  * @param ranges in the order of their deletion
+ * @param forgottenMs the newest time at which records left the backup that no range holds any more, in milliseconds since the epoch by the
+ *     partition leader's clock; 0 if none. A cut from before it may lack values. A trim without a delete delay does not count, because
+ *     its gap shows. Since format version 10
  */
-public record UndoList(List<DeletedRange> ranges) {
+public record UndoList(List<DeletedRange> ranges, long forgottenMs) {
     public static final UndoList EMPTY = new UndoList(List.of());
 
     /** Moves of the log start merge into about this many ranges per delay, however often a client trims. */
     private static final int PERIODS = 100;
+
+    public UndoList(List<DeletedRange> ranges) {
+        this(ranges, 0);
+    }
 
     public static UndoList read(ObjectStore store, Origin origin) throws IOException {
         try {
@@ -41,10 +48,10 @@ public record UndoList(List<DeletedRange> ranges) {
     /** Throws {@link IllegalArgumentException} or {@link IndexOutOfBoundsException} for a malformed list. */
     public static UndoList decode(ByteBuf in) {
         List<DeletedRange> ranges = new ArrayList<>();
-        while (in.isReadable()) {
+        while (in.isReadable() && in.readableBytes() != Long.BYTES) {
             ranges.add(DeletedRange.read(in));
         }
-        return new UndoList(ranges);
+        return new UndoList(ranges, in.isReadable() ? in.readLong() : 0);
     }
 
     public void save(ObjectStore store, Origin origin, Revision revision) throws ObjectStoreException {
@@ -53,6 +60,9 @@ public record UndoList(List<DeletedRange> ranges) {
 
     public void write(ByteBuf out) {
         ranges.forEach(range -> range.write(out));
+        if (forgottenMs != 0) {
+            out.writeLong(forgottenMs);
+        }
     }
 
     /** The prefix under which {@link #save} writes. */
@@ -68,7 +78,12 @@ public record UndoList(List<DeletedRange> ranges) {
         } else {
             more.add(range);
         }
-        return new UndoList(more);
+        return new UndoList(more, forgottenMs);
+    }
+
+    /** Records that the list lacks what left the backup at a time. */
+    public UndoList forgetting(long deletedMs) {
+        return new UndoList(ranges, Math.max(forgottenMs, deletedMs));
     }
 
     /** The time of the last of the oldest ranges whose newest objects are missing, or 0. */
@@ -85,8 +100,9 @@ public record UndoList(List<DeletedRange> ranges) {
         return lostMs;
     }
 
+    /** Selects ranges, and leaves the forgotten time as it is. */
     public UndoList retain(Predicate<DeletedRange> kept) {
-        return new UndoList(ranges.stream().filter(kept).toList());
+        return new UndoList(ranges.stream().filter(kept).toList(), forgottenMs);
     }
 
     public Stream<RemoteObject> objects() {

@@ -37,6 +37,7 @@ final class Takeover implements Job {
     private final Leadership leader;
     private final Origin origin;
     private final PartitionCopy copy;
+    private final UndoWindow undo;
     private final TierServices services;
     private final BooleanSupplier usesStore;
     private boolean done;
@@ -45,10 +46,11 @@ final class Takeover implements Job {
     /** @param outranking the revisions that would hide this leader's saves */
     private record Found(StoredHistory history, List<Listed> outranking) {}
 
-    Takeover(Leadership leader, PartitionCopy copy, TierServices services, BooleanSupplier usesStore) {
+    Takeover(Leadership leader, PartitionCopy copy, UndoWindow undo, TierServices services, BooleanSupplier usesStore) {
         this.leader = leader;
         this.origin = leader.origin();
         this.copy = copy;
+        this.undo = undo;
         this.services = services;
         this.usesStore = usesStore;
     }
@@ -131,12 +133,20 @@ final class Takeover implements Job {
         SavedPartition own =
                 new SavedPartition(leader.log().logStartOffset(), leader.log().manifest());
         Revision first = services.revision(leader.term(), 0);
-        return leader.confirm()
+        boolean isForeign = hasForeignObjects || hasForeignCopy;
+        // If the undo list is unreadable, this must fail before each retry keeps the history again.
+        return (isForeign ? undo.read() : completedFuture(UndoList.EMPTY))
+                .thenCompose(list -> leader.confirm())
                 .thenCompose(confirmed -> copy.call(store -> {
-                    if (hasForeignObjects || hasForeignCopy) {
+                    if (isForeign) {
                         keep(store, history);
                     }
                     new Folders(store).demote(found.outranking(), first);
+                    return first;
+                }))
+                // New records will reuse the offsets that the kept cuts name.
+                .thenCompose(demoted -> isForeign ? undo.forgetAll() : completedFuture(null))
+                .thenCompose(nothing -> copy.call(store -> {
                     if (hasForeignObjects) {
                         new Backups(store).savePartition(origin, first, own);
                     }

@@ -37,8 +37,8 @@ public record TierServices(
         return metadata.image().features().allows(gate);
     }
 
-    /** Whether the cluster takes cuts of its saved topics: it has had a transactional producer. Any thread. */
-    public boolean takesCuts() {
+    /** Whether a restore needs a cut, because the cluster has had a transactional producer. Any thread. */
+    public boolean hasTransactions() {
         return metadata.image().topic(TopicNames.TRANSACTION_STATE) != null && allows(FormatGate.TRANSACTION_CUTS);
     }
 

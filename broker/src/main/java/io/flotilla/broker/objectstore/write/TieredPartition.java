@@ -108,7 +108,7 @@ final class TieredPartition {
         this.manifestBackup = new ManifestBackup(leader, undo, stable, cut, services);
         this.copy = new PartitionCopy(leader, undo, services);
         this.gate = new DeletionGate(leader, undo, manifestBackup.replaced(), copy, services);
-        this.takeover = new Takeover(leader, copy, services, this::usesStore);
+        this.takeover = new Takeover(leader, copy, undo, services, this::usesStore);
         this.superseded = new SupersededHistories(leader, takeover, gate, copy, services);
         this.repair = new TieredRepair(leader, uploads, manifestBackup, services);
         this.tieredAudit = new PartitionAudit(leader, repair, services);

@@ -20,6 +20,7 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -117,12 +118,21 @@ final class UndoWindow implements Job {
     /** A restore from the last cut needs what a partition has lost since, whatever the topic's own delay is. */
     private long delayMs() {
         long own = settings().deleteDelayMs();
-        return services.takesCuts() ? Math.max(own, services.settings().cutKeepMs()) : own;
+        return services.hasTransactions() ? Math.max(own, services.settings().cutKeepMs()) : own;
     }
 
     private CompletableFuture<Void> keep(DeletedRange range) {
-        return isWanted(range)
-                ? read().thenCompose(found -> save(found.plus(range, delayMs())))
+        if (isWanted(range)) {
+            return read().thenCompose(found -> save(found.plus(range, delayMs())));
+        }
+        // The delay may rise again before the cuts of the time before are deleted.
+        return range.isEmpty() || range.cause() == Cause.LOG_START ? completedFuture(null) : forgetAll();
+    }
+
+    /** Records that no cut up to now can be restored any more. */
+    CompletableFuture<Void> forgetAll() {
+        return services.allows(FormatGate.CUT_HISTORY)
+                ? read().thenCompose(found -> save(found.forgetting(nowMs())))
                 : completedFuture(null);
     }
 
@@ -193,12 +203,17 @@ final class UndoWindow implements Job {
                     nextCheckMs = services.elapsedMs() + services.settings().sweepIntervalMs();
                 });
             }
+            long lastOverMs = found.ranges().stream()
+                    .filter(range -> services.allows(FormatGate.CUT_HISTORY) && isOver(range))
+                    .mapToLong(DeletedRange::deletedMs)
+                    .max()
+                    .orElse(0);
             UndoList over = found.retain(range -> range.tiered() && isOver(range));
             // The sweep would find these only by listing the whole partition. Formatting many keys is too slow for the
             // loop.
             return call(store -> over.keys().distinct().toList())
                     .thenCompose(keys -> gate.get().delete(keys, DeletionGate.Source.UNDO_LIST))
-                    .thenCompose(deleted -> save(rest))
+                    .thenCompose(deleted -> save(rest.forgetting(lastOverMs)))
                     .thenRun(sweepCopies);
         });
     }
