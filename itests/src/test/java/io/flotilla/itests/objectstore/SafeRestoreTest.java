@@ -219,7 +219,8 @@ final class SafeRestoreTest {
 
         Cli fresh = clusters.start(1, Map.of());
         for (String restore : List.of("cluster restore --yes", "topic restore connect-offsets")) {
-            assertThat(fresh.failure(restore)).contains("topic connect-offsets", "--allow-skipped-input");
+            assertThat(fresh.failure(restore))
+                    .contains("topic connect-offsets", "--allow-skipped-input", "new snapshot");
         }
         assertThat(fresh.out("topic list")).doesNotContain("orders", "connect-offsets");
 

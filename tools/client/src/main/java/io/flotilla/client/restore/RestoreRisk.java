@@ -13,7 +13,8 @@ public enum RestoreRisk {
             "To go on, add --without-state, and reset them before they start."),
     SKIPPED_INPUT(
             "source connectors could skip input, because their saved offsets can be ahead of their saved records",
-            "To go on, add --allow-skipped-input, and move their offsets back in Kafka Connect before they run."),
+            "To go on, add --allow-skipped-input. Then move their offsets back in Kafka Connect. A source that cannot rewind,"
+                    + " such as a PostgreSQL slot, needs a new snapshot instead. See docs/operate/backups.md#source-connectors."),
     NO_CUT(
             "transactions could return in some partitions and not in others, because the restore has no cut to end at",
             "To go on, add --newest-records, and check the last transactions before applications start."),
