@@ -9,6 +9,7 @@ request
   topicId            uuid
   checkCut           bool  tag 0   # find out whether a restore could split transactions, which reads the last records
   withoutCut         bool  tag 1   # that restore uses no cut: it takes superseded histories, or another name
+  cutMs              int64 tag 2   # from DescribeCut: check a restore to this cut, which any cutProblem rules out
 response
   errorCode          int16
   errorMessage       string? = null
@@ -33,6 +34,7 @@ request
   topics             []Topic
     name             string
     topicId          uuid
+  cutMs              int64 tag 0   # from DescribeCut: check a restore to this cut
 response
   errorCode          int16
   errorMessage       string? = null

@@ -58,6 +58,8 @@ data ClusterRestoreRecord versions 0 flexible 0+
   sourceTopicId uuid       # in the cluster that saved it
   partitions    int32      # partitions that are added later start empty
   endOffsets    []int64 tag 5   # by partition, where the source's records end; empty if they may not be its newest history
+  backupId      uuid  tag 6   # of the other cluster, if the topic returned under its own name. Since format version 10
+  cutMs         int64 tag 7   # likewise: the cut that a restore to a time chose
 
 # One configuration value; null takes it back.
 data ClusterConfigRecord versions 0 flexible 0+

@@ -13,6 +13,8 @@ request
   retentionMs        int64 = -1 tag 0  # of the new topic
   retentionBytes     int64 = -1 tag 1
   supersededMs       int64 tag 2   # as in RestoreTopic; the highest value stands for the last superseded history
+  cutMs              int64 tag 3   # from DescribeCut: restore the partitions as they were at this cut, or fail
+  withSettings       bool  tag 4   # with cutMs: take those of the source's settings at the cut that a mirror would, also its retention
 response
   errorCode          int16
   errorMessage       string? = null
@@ -26,4 +28,6 @@ response
     problems         []string      # name missing objects; once a copied partition has a leader, corrupt ones too
     warnings         []string      # name other offsets that it lacks
   limitsRetention    bool tag 0    # the request set a retention
+  cutMs              int64 tag 1   # as in the request
+  givenUp            int64 tag 2   # as in RestoreTopic
   progress           string tag 30 # as in RestoreTopic

@@ -8,6 +8,7 @@ request
   beforeTopics       bool          # restore users, ACLs and the cluster's settings
   afterTopics        bool          # restore the rest. With neither, the request changes nothing
   supersededMs       int64 tag 0   # as in RestoreTopic
+  cutMs              int64 tag 1   # from DescribeCut: answer with the topics of this cut. Fails if it has mirrors
 
 response
   errorCode          int16

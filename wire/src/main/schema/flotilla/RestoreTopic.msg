@@ -13,6 +13,7 @@ request
   keepExpired        bool  tag 3   # set retention.ms=-1
   supersededMs       int64 tag 4   # prefer the records, settings and offsets that were superseded at about this time
   atCut              bool  tag 5   # end at the backup's cut. The sender has checked the cut, and shows what it gives up
+  cutMs              int64 tag 6   # from DescribeCut: restore the records, settings and offsets of this cut, or fail
 response
   errorCode          int16
   errorMessage       string? = null

@@ -11,24 +11,33 @@ import io.flotilla.raft.core.SafetyRules;
  *     simulations lower it so that small batches reach the {@link Backlog}
  */
 public record Rules(
-        SafetyRules raft, LogRules log, ServingRules serving, TransactionRules transactions, long maxUnsettledBytes) {
+        SafetyRules raft,
+        LogRules log,
+        ServingRules serving,
+        TransactionRules transactions,
+        RestoreRules restores,
+        long maxUnsettledBytes) {
     /** All of them as they must be. */
     public static final Rules ALL = new Rules(SafetyRules.RAFT, LogRules.LOG, ServingRules.SERVING);
 
     /** With the transaction rules and the limit that brokers run with. */
     public Rules(SafetyRules raft, LogRules log, ServingRules serving) {
-        this(raft, log, serving, TransactionRules.TRANSACTIONS, 64L << 20);
+        this(raft, log, serving, TransactionRules.TRANSACTIONS, RestoreRules.RESTORES, 64L << 20);
     }
 
     public Rules withLog(LogRules changed) {
-        return new Rules(raft, changed, serving, transactions, maxUnsettledBytes);
+        return new Rules(raft, changed, serving, transactions, restores, maxUnsettledBytes);
     }
 
     public Rules withTransactions(TransactionRules changed) {
-        return new Rules(raft, log, serving, changed, maxUnsettledBytes);
+        return new Rules(raft, log, serving, changed, restores, maxUnsettledBytes);
+    }
+
+    public Rules withRestores(RestoreRules changed) {
+        return new Rules(raft, log, serving, transactions, changed, maxUnsettledBytes);
     }
 
     public Rules withMaxUnsettledBytes(long bytes) {
-        return new Rules(raft, log, serving, transactions, bytes);
+        return new Rules(raft, log, serving, transactions, restores, bytes);
     }
 }

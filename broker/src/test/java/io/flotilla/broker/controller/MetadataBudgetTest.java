@@ -147,7 +147,7 @@ class MetadataBudgetTest {
         Permissions sales = team("sales", "sales.");
         overfill();
         var topic = SettingRequests.topic("sales.orders", 1, 1, THROTTLED + "=" + MANY_REPLICAS);
-        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of());
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(), new UUID(0, 0), 0);
 
         assertThat(controller
                         .run(machine -> machine.restoreTopic(topic, restore, false, sales))

@@ -82,7 +82,7 @@ class TableClaimsTest extends SettingRequests {
 
     @Test
     void aRestorePassesAndItsDuplicateBlocksNoOtherChange() {
-        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of());
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(), new UUID(0, 0), 0);
         assertThat(controller
                         .run(machine -> machine.restoreTopic(topic("pay-events", 1, 3, RAW), restore, false))
                         .errorMessage())

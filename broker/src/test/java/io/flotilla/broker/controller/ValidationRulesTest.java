@@ -83,7 +83,7 @@ class ValidationRulesTest {
         register(0, true, withCatalog);
         register(1, true);
         assertThat(create(raw)).contains("none on [1]", "iceberg.catalog.uri");
-        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L));
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L), new UUID(0, 0), 0);
         assertThat(controller
                         .run(machine -> machine.restoreTopic(topic("r", raw), restore, false))
                         .errorMessage())
@@ -143,7 +143,7 @@ class ValidationRulesTest {
     void aRestoreKeepsValidationWithoutARegistry() {
         register(0, false);
         register(1, false);
-        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L));
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L), new UUID(0, 0), 0);
         assertThat(controller
                         .run(machine -> machine.restoreTopic(topic("t", Map.of(VALUES, "true")), restore, false))
                         .errorMessage())

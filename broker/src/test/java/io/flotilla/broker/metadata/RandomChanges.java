@@ -72,7 +72,9 @@ final class RandomChanges {
                     new UUID(0, random.nextInt(3)),
                     new UUID(1, random.nextInt(3)),
                     1 + random.nextInt(3),
-                    List.of(random.nextLong(100)));
+                    List.of(random.nextLong(100)),
+                    new UUID(0, 0),
+                    0);
         }
         TopicInfo recovered = state.topicsByName.get("topic." + random.nextInt(100));
         if (recovered != null) {

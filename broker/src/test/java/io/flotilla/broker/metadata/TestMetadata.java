@@ -41,7 +41,7 @@ public final class TestMetadata implements MetadataCache {
 
     /** Adds a topic of one partition that comes from a backup with so many records. */
     public void restoreTopic(String name, long records) {
-        apply(new ClusterRestoreRecord(new UUID(77, ids + 1), new UUID(78, 1), 1, List.of(records)));
+        apply(new ClusterRestoreRecord(new UUID(77, ids + 1), new UUID(78, 1), 1, List.of(records), new UUID(0, 0), 0));
         addTopic(name, 1);
     }
 

@@ -40,7 +40,7 @@ final class RestoredTableTest {
             String clusterId = ClusterInspector.inspect(client).clusterId();
             UUID source =
                     StoredProgress.read(cluster.catalog.table("flotilla.t")).topicId();
-            var saved = new DescribeSavedTopicRequest(clusterId, source, false, false);
+            var saved = new DescribeSavedTopicRequest(clusterId, source, false, false, 0);
             TableCluster.await(() -> assertThat(client.call(0, saved, DescribeSavedTopicResponse.class)
                             .saved())
                     .isOne());

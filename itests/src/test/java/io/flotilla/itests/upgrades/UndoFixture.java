@@ -58,7 +58,7 @@ record UndoFixture(Cli cli) {
         rescue(SOURCE, RESCUED + "-again");
         assertThat(read(RESCUED + "-again")).isEqualTo(RECORDS);
         try (KafkaClient client = connect()) {
-            var request = new CheckRestoreRequest(RESTORE.clusterId(), RESTORE.backupId(), true, List.of());
+            var request = new CheckRestoreRequest(RESTORE.clusterId(), RESTORE.backupId(), true, List.of(), 0);
             assertThat(client.call(request, CheckRestoreResponse.class).finished())
                     .isTrue();
         }

@@ -192,7 +192,7 @@ class MirrorOperationsTest extends MirrorScenario {
         STANDBY.forEach(id -> cluster.broker(id).losePower());
         startOld();
         RestoreTopicRequest restore = new RestoreTopicRequest(
-                "t", lost.clusterId(), lost.topic("t").id(), (short) 1, false, true, false, false, false, 0, false);
+                "t", lost.clusterId(), lost.topic("t").id(), (short) 1, false, true, false, false, false, 0, false, 0);
         assertThat(cluster.await(cluster.call(OLD, restore, 0, RestoreTopicResponse.class, answer -> answer))
                         .errorMessage())
                 .isNull();

@@ -113,7 +113,7 @@ class HiddenVersionsTest {
         }
         assertThat(listed).hasSameSizeAs(TOPICS);
         restoreState(false, false);
-        var check = new CheckRestoreRequest("lost", BACKUP_ID, true, TOPICS);
+        var check = new CheckRestoreRequest("lost", BACKUP_ID, true, TOPICS, 0);
         assertThat(finish(check, CheckRestoreResponse.class, CheckRestoreResponse::progress)
                         .errorCode())
                 .isZero();
@@ -123,7 +123,7 @@ class HiddenVersionsTest {
     }
 
     private void restoreState(boolean beforeTopics, boolean afterTopics) {
-        var request = new RestoreClusterRequest("lost", BACKUP_ID, beforeTopics, afterTopics, 0);
+        var request = new RestoreClusterRequest("lost", BACKUP_ID, beforeTopics, afterTopics, 0, 0);
         assertThat(finish(request, RestoreClusterResponse.class, RestoreClusterResponse::progress)
                         .errorCode())
                 .isZero();
@@ -165,7 +165,7 @@ class HiddenVersionsTest {
         restoreCluster(2);
 
         saveOffsets(3);
-        var check = new CheckRestoreRequest("lost", BACKUP_ID, false, TOPICS.subList(0, 1));
+        var check = new CheckRestoreRequest("lost", BACKUP_ID, false, TOPICS.subList(0, 1), 0);
         finish(check, CheckRestoreResponse.class, CheckRestoreResponse::progress);
         restoreTopic(TOPICS.get(0), 3);
     }

@@ -48,7 +48,7 @@ class LongRestoreTest {
 
     private RestoreTopicResponse ask(boolean dryRun) {
         RestoreTopicRequest request = new RestoreTopicRequest(
-                "orders", "lost", SOURCE.topicId(), (short) -1, dryRun, true, false, false, false, 0, false);
+                "orders", "lost", SOURCE.topicId(), (short) -1, dryRun, true, false, false, false, 0, false, 0);
         return cluster.await(cluster.call(3, request, 0, RestoreTopicResponse.class, Function.identity()));
     }
 

@@ -237,7 +237,7 @@ class MergeTest {
         store.afterPut(
                 key -> store.objects().compute(key, (same, bytes) -> key.contains("/base-generation/") ? list : bytes));
         var request = new RescueTopicRequest(
-                "t", origin.clusterId(), origin.topicId(), "r", false, (short) 1, false, -1, -1, 0);
+                "t", origin.clusterId(), origin.topicId(), "r", false, (short) 1, false, -1, -1, 0, 0, false);
         assertThat(cluster.ask(request, RescueTopicResponse.class, RescueTopicResponse::errorCode))
                 .isEqualTo(ErrorCode.NONE);
         cluster.runUntil(() -> cluster.leaderOf("r-0") != 0);

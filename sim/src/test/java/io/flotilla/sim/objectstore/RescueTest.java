@@ -119,7 +119,9 @@ class RescueTest {
                         false,
                         -1,
                         -1,
-                        0),
+                        0,
+                        0,
+                        false),
                 RescueTopicResponse.class);
         run(2_000);
         return response;

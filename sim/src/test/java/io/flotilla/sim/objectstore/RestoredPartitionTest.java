@@ -81,7 +81,7 @@ class RestoredPartitionTest {
 
     private CompletableFuture<RestoreTopicResponse> restore(boolean dryRun) {
         RestoreTopicRequest request = new RestoreTopicRequest(
-                "orders", "lost", SOURCE.topicId(), (short) -1, dryRun, true, false, false, false, 0, false);
+                "orders", "lost", SOURCE.topicId(), (short) -1, dryRun, true, false, false, false, 0, false, 0);
         return cluster.call(3, request, 0, RestoreTopicResponse.class, Function.identity());
     }
 

@@ -163,7 +163,7 @@ final class SavedLog {
     /** Restores the partition as topic {@code r}. */
     Replica rescue(boolean withDeleted) {
         var request = new RescueTopicRequest(
-                "t", origin.clusterId(), origin.topicId(), "r", withDeleted, (short) 1, false, -1, -1, 0);
+                "t", origin.clusterId(), origin.topicId(), "r", withDeleted, (short) 1, false, -1, -1, 0, 0, false);
         assertThat(cluster.ask(request, RescueTopicResponse.class, RescueTopicResponse::errorCode))
                 .isEqualTo(ErrorCode.NONE);
         return leader("r-0");

@@ -480,7 +480,18 @@ class SupersededHistoryTest {
 
     private RescueTopicResponse rescue(long supersededMs) {
         var request = new RescueTopicRequest(
-                "t", origin.clusterId(), origin.topicId(), "rescued", false, (short) -1, false, -1, -1, supersededMs);
+                "t",
+                origin.clusterId(),
+                origin.topicId(),
+                "rescued",
+                false,
+                (short) -1,
+                false,
+                -1,
+                -1,
+                supersededMs,
+                0,
+                false);
         return cluster.await(cluster.call(1, request, 0, RescueTopicResponse.class, response -> response));
     }
 

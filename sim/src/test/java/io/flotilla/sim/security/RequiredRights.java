@@ -44,6 +44,7 @@ import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
+import io.flotilla.wire.message.DescribeCutRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeMemoryRequest;
@@ -747,6 +748,11 @@ public final class RequiredRights {
                 row(
                         "CheckRestore",
                         (topic, version) -> CheckRestoreRequest.builder().build(),
+                        cluster(ALTER)),
+                row(
+                        "DescribeCut",
+                        (topic, version) ->
+                                DescribeCutRequest.builder().clusterId("other").build(),
                         cluster(ALTER)),
                 row("DeclareStoreLost", (topic, version) -> new DeclareStoreLostRequest(true), cluster(ALTER)),
                 row(

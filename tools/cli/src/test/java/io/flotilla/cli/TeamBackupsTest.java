@@ -124,7 +124,7 @@ class TeamBackupsTest {
             assertThat(rescue(source, clusterId, source)).isEqualTo(TOPIC_AUTHORIZATION_FAILED.code());
             assertThat(rescue("sales.kept", clusterId, source)).isEqualTo(INVALID_REQUEST.code());
         }
-        var summary = alice.call(new DescribeSavedTopicRequest(clusterId, IDS.get("billing.gone"), false, false));
+        var summary = alice.call(new DescribeSavedTopicRequest(clusterId, IDS.get("billing.gone"), false, false, 0));
         assertThat(summary.errorCode()).isEqualTo(TOPIC_AUTHORIZATION_FAILED.code());
         assertThat(summary.errorMessage()).doesNotContain("billing");
         assertThat(alice.call(new VerifyBackupRequest(IDS.get("billing.orders"), 0, 0, false))
@@ -142,9 +142,9 @@ class TeamBackupsTest {
                     assertThat(List.of(
                                     restore("sales.kept", from, topic),
                                     rescue("sales.kept", from, topic),
-                                    alice.call(new DescribeSavedTopicRequest(from, IDS.get(topic), false, false))
+                                    alice.call(new DescribeSavedTopicRequest(from, IDS.get(topic), false, false, 0))
                                             .errorCode(),
-                                    alice.call(new CheckRestoreRequest(from, new UUID(3, 4), false, topics))
+                                    alice.call(new CheckRestoreRequest(from, new UUID(3, 4), false, topics, 0))
                                             .errorCode()))
                             .containsOnly(CLUSTER_AUTHORIZATION_FAILED.code());
                 });
@@ -197,7 +197,7 @@ class TeamBackupsTest {
 
     private static short rescue(String name, String from, String idOf) {
         return alice.call(new RescueTopicRequest(
-                        name, from, IDS.get(idOf), "sales.taken", true, (short) -1, false, 86_400_000, -1, 0))
+                        name, from, IDS.get(idOf), "sales.taken", true, (short) -1, false, 86_400_000, -1, 0, 0, false))
                 .errorCode();
     }
 

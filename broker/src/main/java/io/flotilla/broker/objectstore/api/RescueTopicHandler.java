@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.model.Identifiers;
+import io.flotilla.broker.objectstore.restore.RecentOffsets;
 import io.flotilla.broker.objectstore.restore.RestoreRights;
 import io.flotilla.broker.objectstore.restore.StoreJobs;
 import io.flotilla.broker.objectstore.restore.TopicRescue;
@@ -22,6 +23,7 @@ import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RescueTopicHandler(
         StoreJobs jobs,
+        RecentOffsets recent,
         MetadataLeader controller,
         MetadataCache metadata,
         Function<MetadataImage, ConfigLayers> layers,
@@ -47,7 +50,8 @@ public record RescueTopicHandler(
 
     @Override
     public List<Change> changes(RescueTopicRequest request, RescueTopicResponse response) {
-        String what = "restore from topic " + request.name() + (request.withDeleted() ? " with deleted records" : "");
+        String what = "restore from topic " + request.name() + (request.withDeleted() ? " with deleted records" : "")
+                + (request.cutMs() == 0 ? "" : " at " + Instant.ofEpochMilli(request.cutMs()));
         return request.dryRun() || !response.progress().isEmpty() || RestoreRights.isDenial(response.errorCode())
                 ? List.of()
                 : List.of(Change.ofTopic(request.newName(), what, response.errorCode()));
@@ -74,7 +78,7 @@ public record RescueTopicHandler(
                 context.principal(),
                 request,
                 job -> new TopicRescue(job, controller, image, layers.apply(image), nowMs, rights, request)
-                        .run(Identifiers.random(environment.random().newGenerator())),
+                        .run(Identifiers.random(environment.random().newGenerator()), recent),
                 (code, message, progress) -> RescueTopicResponse.builder()
                         .errorCode(code)
                         .errorMessage(message)

@@ -12,8 +12,10 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreClusterResponse;
+import io.flotilla.wire.message.SavedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** RestoreCluster (32074): adds the users, ACLs, quotas and settings that another cluster has saved in the object store. */
 public final class RestoreClusterHandler implements RestoreHandler<RestoreClusterRequest, RestoreClusterResponse> {
@@ -63,12 +65,17 @@ public final class RestoreClusterHandler implements RestoreHandler<RestoreCluste
         if (!request.beforeTopics() && !request.afterTopics()) {
             offsets.forget();
         }
-        return offsets.read(job, request.clusterId(), request.supersededMs())
-                .thenCompose(folders -> job.run(objects -> new StateRestore(
-                        new Backups(objects, request.supersededMs()).cluster(request.clusterId(), request.backupId()),
-                        folders,
-                        image,
-                        readsGroups)))
+        CompletableFuture<UnaryOperator<SavedCluster>> atTime = request.cutMs() == 0
+                ? CompletableFuture.completedFuture(UnaryOperator.identity())
+                : offsets.chosenForOwnNames(job, image, request.clusterId(), request.backupId(), request.cutMs())
+                        .thenApply(chosen -> chosen.requireNoMirrors()::withTopics);
+        return atTime.thenCompose(topics -> offsets.read(job, request.clusterId(), request.supersededMs())
+                        .thenCompose(folders -> job.run(objects -> new StateRestore(
+                                topics.apply(new Backups(objects, request.supersededMs())
+                                        .cluster(request.clusterId(), request.backupId())),
+                                folders,
+                                image,
+                                readsGroups))))
                 .thenCompose(restore -> restore.run(controller, request));
     }
 }

@@ -44,10 +44,13 @@ record CutScope(MetadataImage image, List<TopicInfo> covered) {
     private static Stream<TopicInfo> coveredTopics(BackupContext context) {
         MetadataImage image = context.image();
         ConfigLayers layers = context.layers().apply(image);
-        return image.topics().stream().filter(topic -> {
-            MirrorTopic mirror = image.mirrors().topic(topic.id());
-            return BackupMode.of(topic, layers).isSaved() && (mirror == null || mirror.stage() == MirrorStage.PROMOTED);
-        });
+        return image.topics().stream()
+                .filter(topic -> BackupMode.of(topic, layers).isSaved() && !isMirror(image, topic));
+    }
+
+    static boolean isMirror(MetadataImage image, TopicInfo topic) {
+        MirrorTopic mirror = image.mirrors().topic(topic.id());
+        return mirror != null && mirror.stage() != MirrorStage.PROMOTED;
     }
 
     static List<PartitionId> partitions(List<TopicInfo> topics) {

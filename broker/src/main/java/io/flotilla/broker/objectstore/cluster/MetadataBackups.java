@@ -266,6 +266,7 @@ final class MetadataBackups {
                 topic.backupId(),
                 deletedMs,
                 topic.cleanupPolicy(),
+                topic.mirror(),
                 stopped);
     }
 
@@ -281,6 +282,7 @@ final class MetadataBackups {
                 .retentionMs(TopicProperties.RETENTION_MS.value(topic.configs(), layers))
                 .retentionBytes(TopicProperties.RETENTION_BYTES.value(topic.configs(), layers))
                 .backupId(image.backupId())
+                .mirror(CutScope.isMirror(image, topic) && image.features().allows(FormatGate.CUT_HISTORY))
                 .cleanupPolicy(String.join(",", TopicProperties.CLEANUP_POLICY.value(topic.configs(), layers)))
                 .build();
     }

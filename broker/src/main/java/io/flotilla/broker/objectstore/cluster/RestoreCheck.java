@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Finds the topics that a restore would leave without their ACLs, and the applications that would lack their state or skip work. */
@@ -66,8 +67,14 @@ public final class RestoreCheck {
         return absent.stream().allMatch(topic -> image.isKept(topic.topicId()));
     }
 
-    /** Reads the saved state. Blocks. */
-    public CheckRestoreResponse run(ObjectStore store, List<OffsetFolders.Folder> folders) throws IOException {
+    /**
+     * Reads the saved state. Blocks.
+     *
+     * @param atTime gives the newest state the topics of the restore's time
+     */
+    public CheckRestoreResponse run(
+            ObjectStore store, List<OffsetFolders.Folder> folders, UnaryOperator<SavedCluster> atTime)
+            throws IOException {
         CheckRestoreResponse.Builder response = CheckRestoreResponse.builder()
                 .finished(hasFinished(true) || hasFinished(request.wholeCluster()))
                 .absent(absent.stream().map(Topic::name).toList());
@@ -79,7 +86,7 @@ public final class RestoreCheck {
                     .build();
         }
         try {
-            SavedCluster saved = new Backups(store).cluster(request.clusterId(), request.backupId());
+            SavedCluster saved = atTime.apply(new Backups(store).cluster(request.clusterId(), request.backupId()));
             return response.withoutAcls(withoutAcls(saved))
                     .withoutState(withoutState(saved, folders))
                     .skippedWork(skippedWork(saved, folders))

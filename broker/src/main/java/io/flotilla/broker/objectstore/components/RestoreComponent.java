@@ -22,6 +22,7 @@ import io.flotilla.broker.objectstore.cluster.CutParticipant;
 import io.flotilla.broker.objectstore.cluster.GroupOffsets;
 import io.flotilla.broker.objectstore.cluster.RestoreCheck;
 import io.flotilla.broker.objectstore.cluster.StateBackups;
+import io.flotilla.broker.objectstore.restore.CutChoice;
 import io.flotilla.broker.objectstore.restore.RecentOffsets;
 import io.flotilla.broker.objectstore.restore.RemoteCalls;
 import io.flotilla.broker.objectstore.restore.RestoreRights;
@@ -38,6 +39,8 @@ import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.CheckRestoreResponse;
+import io.flotilla.wire.message.DescribeCutRequest;
+import io.flotilla.wire.message.DescribeCutResponse;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.Message;
@@ -46,6 +49,7 @@ import io.flotilla.wire.message.TakeCutResponse;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +65,7 @@ public final class RestoreComponent implements Component {
     private final StoreJobs jobs;
     private final @Nullable CutParticipant cuts;
     private final @Nullable StateBackups state;
-    private final RecentOffsets offsets = new RecentOffsets();
+    private final RecentOffsets offsets;
     private final PeriodicTask forgetting;
 
     public RestoreComponent(
@@ -74,6 +78,7 @@ public final class RestoreComponent implements Component {
         EventLoop loop = parts.metadataLoop();
         TierServices services = tier.services();
         this.parts = parts;
+        this.offsets = new RecentOffsets(parts.rules().restores());
         this.controller = controller;
         this.store = new RemoteCalls(loop, services == null ? null : services.store());
         this.jobs = new StoreJobs(store, parts.environment().scheduler());
@@ -105,6 +110,7 @@ public final class RestoreComponent implements Component {
         return List.of(
                 new ListSavedTopicsHandler(jobs, parts.metadata()),
                 Handler.of(DescribeSavedTopicRequest.class, Access.checkedByHandler(), this::describeSaved),
+                Handler.of(DescribeCutRequest.class, Access.checkedByHandler(), this::describeCut),
                 Handler.of(CheckRestoreRequest.class, Access.checkedByHandler(), this::check),
                 Handler.of(TakeCutRequest.class, Access.cluster(Operation.CLUSTER_ACTION), this::takeCut),
                 new FinishRestoreHandler(controller),
@@ -116,7 +122,13 @@ public final class RestoreComponent implements Component {
                         parts::layers,
                         parts.environment().random()),
                 new RescueTopicHandler(
-                        jobs, controller, parts.metadata(), parts::layers, parts.authorizer(), parts.environment()),
+                        jobs,
+                        offsets,
+                        controller,
+                        parts.metadata(),
+                        parts::layers,
+                        parts.authorizer(),
+                        parts.environment()),
                 new RestoreClusterHandler(
                         jobs, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
                 new RestoreSchemasHandler(
@@ -156,6 +168,24 @@ public final class RestoreComponent implements Component {
                         .build());
     }
 
+    private CompletableFuture<DescribeCutResponse> describeCut(RequestContext context, DescribeCutRequest request) {
+        CutChoice choice = new CutChoice(
+                parts.metadata().image(),
+                new RestoreRights(context.permissions()),
+                request,
+                parts.environment().clock().millis());
+        choice.check();
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> job.run(objects -> choice.read(objects, parts.rules().restores())),
+                (code, message, progress) -> DescribeCutResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
+    }
+
     private CompletableFuture<CheckRestoreResponse> check(RequestContext context, CheckRestoreRequest request) {
         MetadataImage image = parts.metadata().image();
         RestoreRights rights = new RestoreRights(context.permissions());
@@ -183,10 +213,16 @@ public final class RestoreComponent implements Component {
             offsets.forget();
         }
         RestoreCheck check = new RestoreCheck(request, image, parts.authorizer() != null);
+        if (request.cutMs() != 0) {
+            return offsets.chosenForOwnNames(job, image, request.clusterId(), request.backupId(), request.cutMs())
+                    .thenCompose(chosen ->
+                            job.run(objects -> check.run(objects, List.of(chosen.offsets()), chosen::withTopics)));
+        }
         return check.needsOffsets()
                 ? offsets.read(job, request.clusterId(), Superseded.NONE)
-                        .thenCompose(folders -> job.run(objects -> check.run(objects, folders)))
-                : job.run(objects -> check.run(objects, List.of()));
+                        .thenCompose(
+                                folders -> job.run(objects -> check.run(objects, folders, UnaryOperator.identity())))
+                : job.run(objects -> check.run(objects, List.of(), UnaryOperator.identity()));
     }
 
     @Override

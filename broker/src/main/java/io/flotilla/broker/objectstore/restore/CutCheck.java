@@ -1,38 +1,95 @@
 package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.restore.PartitionPlan.Extent;
+import io.flotilla.broker.objectstore.restore.PartitionPlan.Reason;
+import io.flotilla.broker.objectstore.restore.PartitionPlan.Refuse;
+import io.flotilla.broker.request.ApiException;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Finds out whether a restore of a topic could split transactions, or would give up much to end at the cut. Blocks. */
-record CutCheck(SavedTopic topic, TopicCut ofTopic) {
+/**
+ * Applies the {@link PartitionPlan} to a topic's partitions, and words its refusals. Blocks.
+ *
+ * @param expiredMs see {@link PartitionCut#PartitionCut}; 0 unless the topic lives in this cluster
+ */
+record CutCheck(String topic, TopicCut ofTopic, long expiredMs) {
+    /** A source that still runs may merge objects between the read of their list and the search for them. */
+    private static final int MAX_READS = 3;
+
+    private record Planned(PartitionCut partition, PartitionPlan plan) {}
+
     boolean hasCut() {
         return ofTopic.cut() != null;
     }
 
     /** Returns the problem of one partition, in words for the operator. */
     Optional<String> problem(ObjectStore store, Origin source, RestorePoint saved) throws IOException {
-        PartitionCut partition = new PartitionCut(store, source, saved, ofTopic);
-        if (!(PartitionPlan.of(partition) instanceof PartitionPlan.Refuse refusal)) {
-            return Optional.empty();
+        Planned planned = plan(store, source, saved);
+        return planned.plan() instanceof Refuse refusal
+                ? Optional.of(describe(refusal.reason(), planned.partition(), refusal.ifAccepted(), source))
+                : Optional.empty();
+    }
+
+    /** Returns what comes back if the operator accepts every risk. Throws {@link ApiException} for a refusal that nobody can override. */
+    PartitionCut.Result restore(ObjectStore store, Origin source, RestorePoint saved) throws IOException {
+        if (!hasCut()) {
+            return PartitionCut.Result.all(saved);
         }
-        PartitionCut.Result result = partition.result(refusal.ifAccepted());
-        String name = topic.name() + "-" + source.partition() + ": ";
-        return Optional.of(
-                switch (refusal.reason()) {
-                    case NO_CUT ->
-                        "topic " + topic.name() + " has transactions"
-                                + (hasCut() ? ", and the cut does not cover it" : "");
-                    case RESTORED -> name + "it was itself restored after the cut";
-                    case RECOVERED -> name + "a forced recovery has changed it since the cut";
-                    case INCOMPLETE -> name + result.gap().orElseThrow();
-                    case OLD_CUT -> name + describe(result.loss());
-                });
+        Planned planned = plan(store, source, saved);
+        return switch (planned.plan()) {
+            case Extent extent -> planned.partition().result(extent);
+            case Refuse refusal -> {
+                Extent accepted = refusal.ifAccepted();
+                if (accepted == null) {
+                    throw ChosenCut.refusal(describe(refusal.reason(), planned.partition(), null, source));
+                }
+                yield planned.partition().result(accepted);
+            }
+        };
+    }
+
+    private Planned plan(ObjectStore store, Origin source, RestorePoint first) throws IOException {
+        RestorePoint saved = first;
+        for (int reads = 1; ; reads++) {
+            PartitionCut partition = new PartitionCut(store, source, saved, ofTopic, expiredMs);
+            PartitionPlan plan = PartitionPlan.of(partition);
+            if (reads == MAX_READS || !(plan instanceof Refuse refusal && refusal.reason() == Reason.MISSING_OBJECTS)) {
+                return new Planned(partition, plan);
+            }
+            saved = new RestorePoints(store).saved(source);
+        }
+    }
+
+    private String describe(Reason reason, PartitionCut partition, @Nullable Extent ifAccepted, Origin source)
+            throws IOException {
+        String name = topic + "-" + source.partition() + ": ";
+        return switch (reason) {
+            case NO_CUT ->
+                ofTopic.chosen() != null
+                        ? "topic " + topic + " was a mirror or had no backup at the cut, so the cut does not cover it"
+                        : "topic " + topic + " has transactions" + (hasCut() ? ", and the cut does not cover it" : "");
+            case RESTORED -> name + "it was itself restored after the cut";
+            case RECOVERED -> name + "a forced recovery has changed it since the cut";
+            case FORGOTTEN ->
+                name + "the store no longer keeps all that was deleted since the cut; choose a later time";
+            case INCOMPLETE ->
+                name
+                        + partition
+                                .result(Objects.requireNonNullElse(ifAccepted, Extent.END_AT_CUT))
+                                .gap()
+                                .orElseThrow();
+            case MISSING_OBJECTS ->
+                name + partition.result(Extent.END_AT_CUT).base().problems().getFirst();
+            case OLD_CUT -> name + describe(partition.result(Extent.END_AT_CUT).loss());
+        };
     }
 
     private String describe(PartitionCut.Loss loss) {

@@ -60,17 +60,24 @@ final class PartitionCut implements PartitionPlan.Facts {
     private final Origin source;
     private final RestorePoint newest;
     private final TopicCut topic;
+    private final long expiredMs;
     private final boolean isListed;
     private final SavedCut.Partition cut;
     private final Map<Extent, Result> results = new EnumMap<>(Extent.class);
     private @Nullable UndoList undoList;
 
-    /** @param newest all that the store has of the partition */
-    PartitionCut(ObjectStore store, Origin source, RestorePoint newest, TopicCut topic) {
+    /**
+     * Reads nothing yet.
+     *
+     * @param newest all that the store has of the partition
+     * @param expiredMs the partition's leader may be deleting the ranges of its undo list up to this time, in milliseconds since the epoch
+     */
+    PartitionCut(ObjectStore store, Origin source, RestorePoint newest, TopicCut topic, long expiredMs) {
         this.store = store;
         this.source = source;
         this.newest = newest;
         this.topic = topic;
+        this.expiredMs = expiredMs;
         this.isListed = source.partition() < topic.partitions().size();
         this.cut = isListed ? topic.partitions().get(source.partition()) : EMPTY;
     }
@@ -78,6 +85,14 @@ final class PartitionCut implements PartitionPlan.Facts {
     @Override
     public boolean holds(Fact fact) throws IOException {
         return switch (fact) {
+            case TO_A_TIME ->
+                topic.chosen() != null
+                        && (cut.transactional()
+                                || !topic.covers()
+                                || topic.chosen().rules().plainPartitionsEndAtCut());
+            case FORGOTTEN_SINCE ->
+                topic.chosen() != null && topic.chosen().isAffectedBy(undoList().forgottenMs());
+            case OBJECTS_MISSING -> result(Extent.END_AT_CUT).base().missingObjects() > 0;
             case UNCOVERED -> !topic.covers();
             case RESTORED_SINCE ->
                 !isListed && new RestorePoints(store).base(source).isPresent();
@@ -162,11 +177,17 @@ final class PartitionCut implements PartitionPlan.Facts {
     /** The ranges with records that the log had at the cut, and that the backup may have lost since. The oldest come first. */
     private List<DeletedRange> deletedSince() throws IOException {
         return undoList()
-                .retain(range -> range.cause() == DeletedRange.Cause.LOG_START
-                        ? range.endOffset() > cut.startOffset()
-                        : range.endOffset() >= cut.endOffset() && newest.endOffset() > cut.stableOffset())
+                .retain(range -> switch (range.cause()) {
+                    case LOG_START -> range.endOffset() > cut.startOffset();
+                    case COMPACTION, SWITCHED_OFF -> range.endOffset() >= cut.endOffset() && !isAsAtCut();
+                })
                 .retain(range -> range.deletedMs() >= topic.takenMs() || !isFromBeforeRecovery(range))
                 .ranges();
+    }
+
+    /** Without later records, compaction has changed no key's value. In a restore to a time, compaction itself may be the mistake. */
+    private boolean isAsAtCut() {
+        return topic.chosen() == null && newest.endOffset() <= cut.stableOffset();
     }
 
     private List<DeletedRange> trimmedSince() throws IOException {
@@ -177,7 +198,13 @@ final class PartitionCut implements PartitionPlan.Facts {
 
     private UndoList undoList() throws IOException {
         if (undoList == null) {
-            undoList = UndoList.read(store, source);
+            UndoList saved = UndoList.read(store, source);
+            undoList = saved.retain(range -> range.deletedMs() > expiredMs)
+                    .forgetting(saved.ranges().stream()
+                            .mapToLong(DeletedRange::deletedMs)
+                            .filter(ms -> ms <= expiredMs)
+                            .max()
+                            .orElse(0));
         }
         return undoList;
     }

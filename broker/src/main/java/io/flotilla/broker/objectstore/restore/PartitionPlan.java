@@ -1,6 +1,7 @@
 package io.flotilla.broker.objectstore.restore;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a restore ends one partition. {@link #of} alone decides that, for the check, the dry run and the restore. {@code
@@ -15,22 +16,26 @@ sealed interface PartitionPlan {
         END_AT_CUT
     }
 
-    /** Stops the restore, unless the operator accepts the risk. */
-    record Refuse(Reason reason, Extent ifAccepted) implements PartitionPlan {}
+    /** Stops the restore, unless the operator accepts the risk. Without {@code ifAccepted}, nobody can. */
+    record Refuse(Reason reason, @Nullable Extent ifAccepted) implements PartitionPlan {}
 
     enum Reason {
         NO_CUT,
         RESTORED,
         RECOVERED,
+        FORGOTTEN,
         INCOMPLETE,
+        MISSING_OBJECTS,
         OLD_CUT
     }
 
     /** What can be true of a saved partition. The manual's table explains each. */
     enum Fact {
+        TO_A_TIME,
         UNCOVERED,
         RESTORED_SINCE,
         RECOVERED_SINCE,
+        FORGOTTEN_SINCE,
         HAD_TRANSACTIONS,
         ENDS_WITH_TRANSACTIONS,
         LOST_RECORDS,
@@ -38,6 +43,7 @@ sealed interface PartitionPlan {
         TRANSACTIONS_FOLLOW,
         GAP_IN_TRIMMED,
         GAP_BELOW_CUT,
+        OBJECTS_MISSING,
         CUT_IS_OLD
     }
 
@@ -48,6 +54,24 @@ sealed interface PartitionPlan {
 
     /** Fails only if the facts do. */
     static PartitionPlan of(Facts facts) throws IOException {
+        return facts.holds(Fact.TO_A_TIME) ? toATime(facts) : toNewest(facts);
+    }
+
+    /** The operator wants the state of that time, so any other is wrong. */
+    private static PartitionPlan toATime(Facts facts) throws IOException {
+        if (facts.holds(Fact.UNCOVERED)) {
+            return new Refuse(Reason.NO_CUT, null);
+        } else if (facts.holds(Fact.RECOVERED_SINCE)) {
+            return new Refuse(Reason.RECOVERED, null);
+        } else if (facts.holds(Fact.FORGOTTEN_SINCE)) {
+            return new Refuse(Reason.FORGOTTEN, null);
+        } else if (facts.holds(Fact.GAP_BELOW_CUT)) {
+            return new Refuse(Reason.INCOMPLETE, null);
+        }
+        return facts.holds(Fact.OBJECTS_MISSING) ? new Refuse(Reason.MISSING_OBJECTS, null) : Extent.END_AT_CUT;
+    }
+
+    private static PartitionPlan toNewest(Facts facts) throws IOException {
         if (facts.holds(Fact.UNCOVERED)) {
             return facts.holds(Fact.ENDS_WITH_TRANSACTIONS)
                     ? new Refuse(Reason.NO_CUT, Extent.KEEP_ALL)
@@ -80,13 +104,5 @@ sealed interface PartitionPlan {
             return new Refuse(Reason.INCOMPLETE, Extent.END_AT_CUT);
         }
         return facts.holds(Fact.CUT_IS_OLD) ? new Refuse(Reason.OLD_CUT, Extent.END_AT_CUT) : Extent.END_AT_CUT;
-    }
-
-    /** What returns, once the operator has accepted a refusal's risk. */
-    default Extent extent() {
-        return switch (this) {
-            case Extent extent -> extent;
-            case Refuse refuse -> refuse.ifAccepted();
-        };
     }
 }

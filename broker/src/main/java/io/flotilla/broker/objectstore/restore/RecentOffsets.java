@@ -3,6 +3,7 @@ package io.flotilla.broker.objectstore.restore;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.OffsetFolders.Folder;
+import io.flotilla.broker.replica.RestoreRules;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.message.SavedCut;
 import java.util.HashMap;
@@ -20,9 +21,19 @@ import java.util.concurrent.CompletableFuture;
 public final class RecentOffsets {
     private record Source(String clusterId, long supersededMs) {}
 
+    private record CutName(String clusterId, UUID backupId, long cutMs) {}
+
     private final Map<Source, CompletableFuture<List<Folder>>> readings = new HashMap<>();
     private final Map<UUID, CompletableFuture<Optional<SavedCut>>> cuts = new HashMap<>();
+    /** Has one entry at most, because each holds all groups' offsets. */
+    private final Map<CutName, CompletableFuture<ChosenCut>> chosen = new HashMap<>();
+
+    private final RestoreRules rules;
     private boolean isUsed;
+
+    public RecentOffsets(RestoreRules rules) {
+        this.rules = rules;
+    }
 
     /** Reads all folders of a cluster, unless an earlier request has, or still does. */
     public CompletableFuture<List<Folder>> read(StoreJob job, String clusterId, long supersededMs) {
@@ -48,7 +59,36 @@ public final class RecentOffsets {
                 }));
     }
 
+    /** Likewise reads the cut of a restore to a time. */
+    CompletableFuture<ChosenCut> chosen(
+            StoreJob job, MetadataImage image, String clusterId, UUID backupId, long cutMs) {
+        CutChoice.requireFormat(image);
+        isUsed = true;
+        CutName name = new CutName(clusterId, backupId, cutMs);
+        chosen.entrySet()
+                .removeIf(each -> !each.getKey().equals(name) || each.getValue().isCompletedExceptionally());
+        return chosen.computeIfAbsent(
+                name, absent -> job.run(store -> ChosenCut.read(store, clusterId, backupId, cutMs, rules)));
+    }
+
+    /** The same for topics that return under their own names. Fails if others of the backup have returned at another time. */
+    public CompletableFuture<ChosenCut> chosenForOwnNames(
+            StoreJob job, MetadataImage image, String clusterId, UUID backupId, long cutMs) {
+        if (backupId.equals(image.backupId())) {
+            // New records would get the offsets of those that readers have seen.
+            throw ChosenCut.refusal("This cluster's own topics return to a time only under new names; use --as");
+        }
+        return chosen(job, image, clusterId, backupId, cutMs).thenApply(cut -> {
+            if (rules.refusesSecondCut()) {
+                EarlierRestores.requireSameTime(
+                        image, backupId, cutMs, cut.kept().topics().keySet());
+            }
+            return cut;
+        });
+    }
+
     public void forget() {
+        chosen.clear();
         cuts.clear();
         readings.clear();
     }

@@ -76,6 +76,18 @@ public final class RestoreRights {
         }
     }
 
+    boolean mayDescribe(String topic) {
+        return administrator || permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic);
+    }
+
+    /** OffsetFetch needs the same right. */
+    void requireDescribeGroup(String group) {
+        if (!administrator && !permissions.check(Operation.DESCRIBE, ResourceType.GROUP, group)) {
+            throw new ApiException(
+                    ErrorCode.GROUP_AUTHORIZATION_FAILED, "This needs DESCRIBE on group '%s'".formatted(group));
+        }
+    }
+
     /** Whether the sender may commit, and so may see, a group's saved offsets. */
     boolean mayRestoreGroup(String group) {
         return administrator || permissions.has(Operation.READ, ResourceType.GROUP, group);

@@ -47,9 +47,15 @@ public final class SavedTopicSummary {
                 })
                 .thenCompose(topic -> checkOf(topic, store, recent, image, request)
                         .thenCompose(check -> store.forEachPartition(
-                                        topic.partitions(),
+                                        check.map(each -> each.ofTopic().partitionCount(topic))
+                                                .orElse(topic.partitions()),
                                         number -> objects -> part(
-                                                objects, new Origin(clusterId, topicId, number), topic, check, nowMs))
+                                                objects,
+                                                new Origin(clusterId, topicId, number),
+                                                check.map(each -> each.ofTopic().definition(topic))
+                                                        .orElse(topic),
+                                                check,
+                                                nowMs))
                                 .thenApply(parts -> sum(parts)
                                         .hasCut(check.filter(CutCheck::hasCut).isPresent())
                                         .build())));
@@ -62,13 +68,31 @@ public final class SavedTopicSummary {
             RecentOffsets recent,
             MetadataImage image,
             DescribeSavedTopicRequest request) {
-        if (!request.checkCut() || image.isKept(request.topicId())) {
+        CompletableFuture<TopicCut> cut;
+        if (request.cutMs() != 0) {
+            // CheckRestore compares the time with earlier restores, which do not concern a new name.
+            cut = recent.chosen(
+                            store,
+                            image,
+                            request.clusterId(),
+                            requireSaved(topic).backupId(),
+                            request.cutMs())
+                    .thenApply(chosen -> chosen.topic(request.topicId(), topic.name()));
+        } else if (!request.checkCut() || image.isKept(request.topicId())) {
             return CompletableFuture.completedFuture(Optional.empty());
+        } else if (request.withoutCut()) {
+            cut = CompletableFuture.completedFuture(TopicCut.NONE);
+        } else {
+            cut = TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), topic, 0);
         }
-        CompletableFuture<TopicCut> cut = request.withoutCut()
-                ? CompletableFuture.completedFuture(TopicCut.NONE)
-                : TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), topic);
-        return cut.thenApply(found -> Optional.of(new CutCheck(topic, found)));
+        return cut.thenApply(found -> Optional.of(new CutCheck(topic.name(), found, 0)));
+    }
+
+    private static SavedTopic requireSaved(SavedTopic topic) {
+        if (topic.partitions() == 0) {
+            throw ChosenCut.refusal("The object store no longer has the topic");
+        }
+        return topic;
     }
 
     private static long keptFromMs(SavedTopic topic, long nowMs) {

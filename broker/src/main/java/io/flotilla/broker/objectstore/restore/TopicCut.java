@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -23,20 +24,37 @@ import org.jspecify.annotations.Nullable;
  * @param covers whether the topic ends at it
  * @param partitions by number; the topic's other partitions are newer than the cut
  * @param isCompacted whether compaction may remove values that the topic had at the cut
+ * @param chosen null unless the restore is to a time
  */
 record TopicCut(
         @Nullable SavedCut cut,
         UUID topicId,
         boolean covers,
         List<SavedCut.Partition> partitions,
-        boolean isCompacted) {
-    static final TopicCut NONE = new TopicCut(null, new UUID(0, 0), false, List.of(), false);
+        boolean isCompacted,
+        @Nullable ChosenCut chosen) {
+    static final TopicCut NONE = new TopicCut(null, new UUID(0, 0), false, List.of(), false, null);
 
     private record Reader(String group, int partition) {}
 
-    /** Call it on the loop of the {@link StoreJobs}. */
+    /**
+     * Call it on the loop of the {@link StoreJobs}. Fails if restored topics of the backup are at another time.
+     *
+     * @param cutMs of a {@link ChosenCut}; 0 for the newest state
+     */
     static CompletableFuture<TopicCut> read(
-            StoreJob job, RecentOffsets recent, MetadataImage image, String clusterId, UUID topicId, SavedTopic topic) {
+            StoreJob job,
+            RecentOffsets recent,
+            MetadataImage image,
+            String clusterId,
+            UUID topicId,
+            SavedTopic topic,
+            long cutMs) {
+        if (cutMs != 0) {
+            return recent.chosenForOwnNames(job, image, clusterId, topic.backupId(), cutMs)
+                    .thenApply(chosen -> chosen.topic(topicId, topic.name()));
+        }
+        EarlierRestores.requireSameTime(image, topic.backupId(), 0, Set.of());
         return image.features().allows(FormatGate.TRANSACTION_CUTS)
                 ? recent.cut(job, image, clusterId, topic.backupId())
                         .thenApply(found ->
@@ -46,6 +64,10 @@ record TopicCut(
 
     /** A topic that the cut does not list is newer, unless it was deleted before. */
     static TopicCut of(SavedCut cut, UUID topicId, SavedTopic topic) {
+        return of(cut, topicId, topic, null);
+    }
+
+    static TopicCut of(SavedCut cut, UUID topicId, SavedTopic topic, @Nullable ChosenCut chosen) {
         Optional<SavedCut.Topic> listed = cut.topics().stream()
                 .filter(each -> each.topicId().equals(topicId))
                 .findFirst();
@@ -54,7 +76,18 @@ record TopicCut(
                 topicId,
                 listed.map(SavedCut.Topic::covered).orElse(topic.deletedMs() == 0),
                 listed.map(SavedCut.Topic::partitions).orElse(List.of()),
-                topic.cleanupPolicy().contains("compact"));
+                topic.cleanupPolicy().contains("compact"),
+                chosen);
+    }
+
+    /** The settings with which the topic returns. */
+    SavedTopic definition(SavedTopic newest) {
+        return chosen == null ? newest : chosen.definition(topicId);
+    }
+
+    /** How many partitions return. */
+    int partitionCount(SavedTopic newest) {
+        return chosen != null && covers ? partitions.size() : definition(newest).partitions();
     }
 
     /** In milliseconds since the epoch; 0 unless the cut covers the topic. */
@@ -82,14 +115,18 @@ record TopicCut(
 
     /**
      * Gives the newest saved offsets of a topic that the cut {@link #covers} the rewinds that lead back to the cut. A group that had no offset
-     * then goes to the log's start, and one that has none now returns. A group that has moved back since stays there.
+     * then goes to the log's start, and one that has none now returns. A group that has moved back since stays there, except
+     * in a restore to a time, where that seek may be the mistake.
      */
     List<SavedOffsets.Offset> rewind(
             List<Folder> folders, boolean shared, List<RestoreTopicResponse.Partition> restored) {
         SavedCut taken = Objects.requireNonNull(cut);
         Map<Reader, SavedOffsets.Offset> reached = byReader(folders, restored.size());
         Map<Reader, SavedOffsets.Offset> later = byReader(
-                folders.stream().filter(folder -> follows(folder, taken)).toList(), restored.size());
+                folders.stream()
+                        .filter(folder -> chosen == null && follows(folder, taken))
+                        .toList(),
+                restored.size());
         Map<Reader, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
         reached.forEach((reader, saved) -> offsets.put(
                 reader,

@@ -25,9 +25,11 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.RestoreTopicResponse.Offset;
@@ -92,6 +94,9 @@ public final class TopicRestore {
      * @param newId the id that the topic gets
      */
     public CompletableFuture<RestoreTopicResponse> run(UUID newId, ConfigLayers layers, RecentOffsets recent) {
+        if (request.cutMs() != 0 && (supersededMs() != Superseded.NONE || request.newestOffsets())) {
+            throw ChosenCut.refusal("A restore to a time takes neither a superseded history nor the newest offsets");
+        }
         TopicInfo existing = image.topic(request.name());
         ClusterRestoreRecord earlier = existing == null ? null : image.restoreOf(existing.id());
         if (image.isKept(request.topicId())) {
@@ -99,34 +104,53 @@ public final class TopicRestore {
             recent.forget();
         }
         return recent.read(store, request.clusterId(), request.supersededMs())
-                .thenCompose(offsets -> earlier != null
-                                && earlier.sourceTopicId().equals(request.topicId())
-                        ? store.run(this::findTopic)
-                                .thenCompose(saved -> readCut(saved, recent))
-                                .thenCompose(
-                                        cut -> describe(earlier).thenApply(parts -> respond(true, parts, offsets, cut)))
-                        : store.run(this::readTopic)
-                                .thenCompose(saved -> readCut(Optional.of(saved), recent)
-                                        .thenCompose(cut -> remember(cut, saved))
-                                        .thenCompose(cut -> restore(
-                                                        newId, creation(saved, layers), cut, mayPassAborts(offsets))
-                                                .thenApply(parts -> respond(false, parts, offsets, cut)))));
+                .thenCompose(offsets ->
+                        earlier != null && earlier.sourceTopicId().equals(request.topicId())
+                                ? store.run(this::findTopic)
+                                        .thenCompose(saved -> readCut(saved, recent))
+                                        .thenCompose(cut -> describe(earlier)
+                                                .thenApply(parts -> respond(true, parts, offsets, cut)))
+                                : store.run(this::readTopic)
+                                        .thenCompose(saved -> readCut(Optional.of(saved), recent)
+                                                .thenCompose(cut -> remember(cut, saved))
+                                                .thenCompose(cut -> restore(
+                                                                newId,
+                                                                saved,
+                                                                layers,
+                                                                cut,
+                                                                request.cutMs() == 0 && mayPassAborts(offsets))
+                                                        .thenApply(parts -> respond(false, parts, offsets, cut)))));
     }
 
     /** The other halves of a deleted topic's transactions are still here, and schemas must not fall behind any record. */
     private CompletableFuture<TopicCut> readCut(Optional<SavedTopic> saved, RecentOffsets recent) {
+        if (isToATime()) {
+            return TopicCut.read(
+                    store,
+                    recent,
+                    image,
+                    request.clusterId(),
+                    request.topicId(),
+                    saved.orElseThrow(this::unknownTopic),
+                    request.cutMs());
+        }
         return saved.isEmpty()
                         || !request.atCut()
                         || supersededMs() != Superseded.NONE
                         || image.isKept(request.topicId())
                         || request.name().equals(TopicNames.SCHEMAS)
                 ? CompletableFuture.completedFuture(TopicCut.NONE)
-                : TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), saved.get());
+                : TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), saved.get(), 0);
+    }
+
+    /** Old schemas would reuse ids. */
+    private boolean isToATime() {
+        return request.cutMs() != 0 && !request.name().equals(TopicNames.SCHEMAS);
     }
 
     private CompletableFuture<TopicCut> remember(TopicCut cut, SavedTopic saved) {
         SavedCut taken = cut.cut();
-        return taken == null || request.dryRun()
+        return taken == null || request.dryRun() || isToATime()
                 ? CompletableFuture.completedFuture(cut)
                 : store.run(objects -> {
                     new AdoptedCut(objects, image, request.clusterId(), saved.backupId()).save(taken);
@@ -140,19 +164,23 @@ public final class TopicRestore {
 
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
         return findTopic(objects)
-                .filter(saved -> !saved.stopped()
+                .filter(saved -> (!saved.stopped() || isToATime())
                         && saved.name().equals(request.name())
                         && isOffered(image, request.clusterId(), request.topicId()))
-                .orElseThrow(() -> new ApiException(
-                        ErrorCode.INVALID_REQUEST,
-                        "The object store has no topic '%s' of cluster %s in %s"
-                                .formatted(
-                                        request.name(),
-                                        request.clusterId(),
-                                        Backups.topicFolder(request.clusterId(), request.topicId()))));
+                .orElseThrow(this::unknownTopic);
     }
 
-    private CreateTopicsRequest.Topic creation(SavedTopic saved, ConfigLayers layers) {
+    private ApiException unknownTopic() {
+        return new ApiException(
+                ErrorCode.INVALID_REQUEST,
+                "The object store has no topic '%s' of cluster %s in %s"
+                        .formatted(
+                                request.name(),
+                                request.clusterId(),
+                                Backups.topicFolder(request.clusterId(), request.topicId())));
+    }
+
+    private CreateTopicsRequest.Topic creation(SavedTopic saved, int partitions, ConfigLayers layers) {
         Map<String, String> configs = new TreeMap<>();
         saved.configs().forEach(config -> configs.put(config.name(), config.value()));
         Set<String> own = Set.copyOf(configs.keySet());
@@ -178,7 +206,7 @@ public final class TopicRestore {
                 configs.keySet().stream().filter(name -> !own.contains(name)).toList());
         return CreateTopicsRequest.Topic.builder()
                 .name(saved.name())
-                .numPartitions(saved.partitions())
+                .numPartitions(partitions)
                 .replicationFactor(
                         request.replicationFactor() < 0 ? saved.replicationFactor() : request.replicationFactor())
                 .configs(configs.entrySet().stream()
@@ -195,9 +223,16 @@ public final class TopicRestore {
     }
 
     private CompletableFuture<List<Part>> restore(
-            UUID newId, CreateTopicsRequest.Topic topic, TopicCut cut, boolean mayPassAborts) {
-        ClusterRestoreRecord restore =
-                new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions(), List.of());
+            UUID newId, SavedTopic saved, ConfigLayers layers, TopicCut cut, boolean mayPassAborts) {
+        CreateTopicsRequest.Topic topic = creation(cut.definition(saved), cut.partitionCount(saved), layers);
+        boolean namesBackup = image.features().allows(FormatGate.CUT_HISTORY) && !image.isKept(request.topicId());
+        ClusterRestoreRecord restore = new ClusterRestoreRecord(
+                newId,
+                request.topicId(),
+                topic.numPartitions(),
+                List.of(),
+                namesBackup ? saved.backupId() : Message.ZERO_UUID,
+                isToATime() ? request.cutMs() : 0);
         return create(controller, rights, topic, restore, true)
                 .thenCompose(valid -> store.forEachPartition(
                         restore.partitions(),
@@ -226,10 +261,16 @@ public final class TopicRestore {
 
     /** An Iceberg table continues from the ends, which is right only for the history that the source had last. */
     private ClusterRestoreRecord withEnds(ClusterRestoreRecord restore, List<Part> partitions) {
-        List<Long> ends = supersededMs() != Superseded.NONE
+        List<Long> ends = supersededMs() != Superseded.NONE || isToATime()
                 ? List.of()
                 : partitions.stream().map(part -> part.summary().endOffset()).toList();
-        return new ClusterRestoreRecord(restore.topicId(), restore.sourceTopicId(), restore.partitions(), ends);
+        return new ClusterRestoreRecord(
+                restore.topicId(),
+                restore.sourceTopicId(),
+                restore.partitions(),
+                ends,
+                restore.backupId(),
+                restore.cutMs());
     }
 
     private long supersededMs() {
@@ -239,12 +280,10 @@ public final class TopicRestore {
     private Part adopt(ObjectStore objects, UUID newId, int partition, TopicCut cut, boolean mayPassAborts)
             throws IOException {
         Origin source = new Origin(request.clusterId(), request.topicId(), partition);
-        RestorePoint saved = new RestorePoints(objects).find(source, supersededMs());
-        PartitionCut facts = new PartitionCut(objects, source, saved, cut);
-        // The sender has checked the plan, and accepts its risk. Without a cut there is nothing to choose.
-        PartitionCut.Result found = cut.cut() == null
-                ? PartitionCut.Result.all(saved)
-                : facts.result(PartitionPlan.of(facts).extent());
+        RestorePoints points = new RestorePoints(objects);
+        // Objects that are missing beyond a chosen cut do not matter.
+        RestorePoint saved = isToATime() ? points.saved(source) : points.find(source, supersededMs());
+        PartitionCut.Result found = new CutCheck(request.name(), cut, 0).restore(objects, source, saved);
         RestorePoint base = found.base();
         UnfinishedTransactions unfinished = new UnfinishedTransactions(objects, base);
         if (!request.dryRun()) {

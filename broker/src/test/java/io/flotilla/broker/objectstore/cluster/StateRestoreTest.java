@@ -238,8 +238,8 @@ final class StateRestoreTest {
                 .numPartitions(1)
                 .replicationFactor((short) 1)
                 .build();
-        ClusterRestoreRecord restore =
-                new ClusterRestoreRecord(new UUID(2, id.getLeastSignificantBits()), id, 1, List.of(7L));
+        ClusterRestoreRecord restore = new ClusterRestoreRecord(
+                new UUID(2, id.getLeastSignificantBits()), id, 1, List.of(7L), new UUID(0, 0), 0);
         return fresh.run(machine -> machine.restoreTopic(topic, restore, false)).errorMessage();
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,6 +73,24 @@ final class PartitionPlanTest {
                             || facts.containsAll(Set.of(Fact.HAD_TRANSACTIONS, Fact.LOST_RECORDS));
             if (maySplit) {
                 assertThat(plan).as("%s", facts).isNotIn(Extent.KEEP_ALL, Extent.KEEP_ALL_WITH_TRIMMED);
+            }
+        });
+    }
+
+    @Test
+    void aRestoreToATimeEndsAtItsCutOrFails() {
+        PLANS.forEach((facts, plan) -> {
+            if (facts.contains(Fact.TO_A_TIME)) {
+                boolean isIntact = Collections.disjoint(
+                        facts,
+                        Set.of(
+                                Fact.UNCOVERED,
+                                Fact.RECOVERED_SINCE,
+                                Fact.FORGOTTEN_SINCE,
+                                Fact.GAP_BELOW_CUT,
+                                Fact.OBJECTS_MISSING));
+                assertThat(plan instanceof Refuse refusal ? refusal.ifAccepted() : plan)
+                        .isEqualTo(isIntact ? Extent.END_AT_CUT : null);
             }
         });
     }
@@ -159,7 +178,8 @@ final class PartitionPlanTest {
         return switch (row.plan()) {
             case Extent extent -> "| %s | `%s` | |\n".formatted(facts, extent);
             case Refuse(Reason reason, Extent extent) ->
-                "| %s | refuse: `%s` | `%s` |\n".formatted(facts, reason, extent);
+                "| %s | refuse: `%s` | %s |\n"
+                        .formatted(facts, reason, extent == null ? "not possible" : "`" + extent + "`");
         };
     }
 }

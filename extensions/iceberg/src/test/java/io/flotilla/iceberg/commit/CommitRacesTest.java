@@ -205,7 +205,7 @@ final class CommitRacesTest {
     }
 
     private void restoreAs(UUID newId, long end) {
-        restore = new ClusterRestoreRecord(newId, topicId, 1, List.of(end));
+        restore = new ClusterRestoreRecord(newId, topicId, 1, List.of(end), new UUID(0, 0), 0);
         topicId = newId;
     }
 

@@ -153,7 +153,7 @@ public final class ClusterRestore {
 
     private RestoreClusterResponse ask(boolean beforeTopics, boolean afterTopics) {
         RestoreClusterRequest request = new RestoreClusterRequest(
-                source.clusterId(), source.backupId(), beforeTopics, afterTopics, restore.options.supersededMs());
+                source.clusterId(), source.backupId(), beforeTopics, afterTopics, restore.options.supersededMs(), 0);
         restore.showStep(afterTopics ? 1 : 0, "reading the cluster's state");
         RestoreClusterResponse state = LongRequests.call(
                 client,

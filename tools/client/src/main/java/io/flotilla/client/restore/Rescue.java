@@ -99,7 +99,9 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                 dryRun,
                 retentionMs,
                 retentionBytes,
-                supersededMs());
+                supersededMs(),
+                0,
+                false);
         RescueTopicResponse rescued =
                 LongRequests.call(client, request, RescueTopicResponse::progress, restore::showDetail, response -> {
                     String message = response.errorMessage();

@@ -275,7 +275,8 @@ public final class Restore {
                 options.newestOffsets() || topic.own(),
                 keptForever.contains(topic),
                 options.supersededMs(),
-                !options.newestRecords());
+                !options.newestRecords(),
+                0);
         RestoreTopicResponse restored =
                 LongRequests.call(client, request, RestoreTopicResponse::progress, this::showDetail, response -> {
                     boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();

@@ -146,7 +146,8 @@ public final class RestoreGuard {
                 chosen.stream()
                         .filter(topic -> !SavedTopics.isSchemas(topic))
                         .map(topic -> new CheckRestoreRequest.Topic(topic.name(), topic.topicId()))
-                        .toList());
+                        .toList(),
+                0);
         restore.showStep(0, "checking the restore");
         return LongRequests.call(
                 client,
