@@ -30,4 +30,5 @@ response
   limitsRetention    bool tag 0    # the request set a retention
   cutMs              int64 tag 1   # as in the request
   givenUp            int64 tag 2   # as in RestoreTopic
+  givenUpEstimated   bool  tag 3   # likewise
   progress           string tag 30 # as in RestoreTopic

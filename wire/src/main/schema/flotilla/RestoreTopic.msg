@@ -39,7 +39,8 @@ response
     startsOf         string? = null tag 4  # the same, with the starts of this group, whose id sorts earlier
   offsetProblems     []string tag 10  # saved offsets that cannot be read
   cutMs              int64 tag 11  # when the source took the cut that applies to the topic; 0 if none does
-  givenUp            int64 tag 12  # how many saved offsets lie beyond the cut, and do not return
+  givenUp            int64 tag 12  # how many saved records lie beyond the cut, and do not return
   givenUpUntilMs     int64 tag 13  # when the last of them was saved
+  givenUpEstimated   bool  tag 14  # givenUp extrapolates from the first of them
   omitsGroups        bool  tag 21  # it leaves out the offsets of groups that the sender may not read
   progress           string tag 30 # with REQUEST_TIMED_OUT: the work continues, and the same request gets its result

@@ -255,8 +255,28 @@ class RestoreAtCutTest {
 
         RestoreTopicResponse restored = restore(false);
 
-        assertThat(restored.givenUp()).isEqualTo(6);
+        assertThat(restored.givenUp())
+                .as("the open transaction, the plain record and the last transaction")
+                .isEqualTo(7);
+        assertThat(restored.givenUpEstimated()).isFalse();
         assertThat(read(restored.partitions().get(0))).containsExactly(0L, 1L, 2L, 4L, 5L, 6L);
+    }
+
+    @Test
+    void estimatesTheGivenUpRecordsOfManyObjects() {
+        startSource(false);
+        commit();
+        takeCut(true);
+        for (int i = 0; i < 20; i++) {
+            commit();
+            awaitBackup();
+        }
+        loseSource();
+
+        RestoreTopicResponse restored = restore(false);
+
+        assertThat(restored.givenUp()).isBetween(55L, 65L);
+        assertThat(restored.givenUpEstimated()).isTrue();
     }
 
     @ParameterizedTest(name = "tiered: {0}")
@@ -516,7 +536,7 @@ class RestoreAtCutTest {
         takeCut(new SavedCut.Partition(0, 4, 4, 1, true));
         assertThat(unfit()).isEmpty();
         cut.freshUntilMs(1);
-        assertThat(unfit()).contains("gives up 4 offsets");
+        assertThat(unfit()).contains("gives up 3 records");
 
         takeCut(new SavedCut.Partition(0, 8, 8, 1, true));
         cut.freshUntilMs(1);

@@ -93,10 +93,10 @@ record CutCheck(String topic, TopicCut ofTopic, long expiredMs) {
     }
 
     private String describe(PartitionCut.Loss loss) {
-        return "the cut of %s gives up %d offsets, which were saved until %s%s"
+        return "the cut of %s gives up %s, which were saved until %s%s"
                 .formatted(
                         time(ofTopic.takenMs()),
-                        loss.offsets(),
+                        loss.records().text(),
                         time(loss.savedMs()),
                         ofTopic.mayBeCompactedBy(loss.savedMs())
                                 ? ", and compaction may have removed older values for them"

@@ -38,8 +38,8 @@ final class PartitionCut implements PartitionPlan.Facts {
      *
      * @param savedMs when the last of them was saved, in milliseconds since the epoch
      */
-    record Loss(long offsets, long savedMs) {
-        static final Loss NONE = new Loss(0, 0);
+    record Loss(long offsets, GivenUpRecords records, long savedMs) {
+        static final Loss NONE = new Loss(0, GivenUpRecords.NONE, 0);
     }
 
     /**
@@ -221,7 +221,12 @@ final class PartitionCut implements PartitionPlan.Facts {
         // A log that ends early can end within any transaction.
         long stable = end == toOffset ? stableOffset : history.tiered().stableOffset();
         RestorePoint part = history.between(start, stable, end);
-        Loss loss = newest.endOffset() > end ? new Loss(newest.endOffset() - end, savedMs()) : Loss.NONE;
+        Loss loss = newest.endOffset() > end
+                ? new Loss(
+                        newest.endOffset() - end,
+                        GivenUpRecords.read(store, newest, end == toOffset ? stable : end, end),
+                        savedMs())
+                : Loss.NONE;
         return new Result(new RestorePoints(store).adopt(part), loss, firstGap(part));
     }
 

@@ -52,7 +52,7 @@ public record TopicRescue(
         RestoreRights rights,
         RescueTopicRequest request) {
     /** What remains of a partition's base once it is saved. The lists of objects of all partitions might not fit the heap. */
-    private record Base(Partition summary, boolean isEmpty, boolean isTiered, long givenUp) {
+    private record Base(Partition summary, boolean isEmpty, boolean isTiered, GivenUpRecords givenUp) {
         static Base of(PartitionCut.Result result) {
             RestorePoint base = result.base();
             return new Base(
@@ -65,7 +65,7 @@ public record TopicRescue(
                             PartitionRescue.gaps(base)),
                     base.objects().isEmpty() && base.problems().isEmpty(),
                     !base.isCopy() && base.endOffset() > 0,
-                    result.loss().offsets());
+                    result.loss().records());
         }
     }
 
@@ -242,7 +242,9 @@ public record TopicRescue(
         return RescueTopicResponse.builder()
                 .existed(existed)
                 .cutMs(request.cutMs())
-                .givenUp(bases.stream().mapToLong(Base::givenUp).sum())
+                .givenUp(
+                        bases.stream().mapToLong(base -> base.givenUp().count()).sum())
+                .givenUpEstimated(bases.stream().anyMatch(base -> base.givenUp().estimated()))
                 .limitsRetention(request.retentionMs() != -1 || request.retentionBytes() != -1)
                 .tiered(isTiered(bases))
                 .partitions(bases.stream().map(Base::summary).toList())

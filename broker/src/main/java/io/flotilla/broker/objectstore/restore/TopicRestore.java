@@ -363,7 +363,11 @@ public final class TopicRestore {
                 .partitions(partitions)
                 .offsets(offsets)
                 .cutMs(cut.takenMs())
-                .givenUp(parts.stream().mapToLong(part -> part.loss().offsets()).sum())
+                .givenUp(parts.stream()
+                        .mapToLong(part -> part.loss().records().count())
+                        .sum())
+                .givenUpEstimated(
+                        parts.stream().anyMatch(part -> part.loss().records().estimated()))
                 .givenUpUntilMs(parts.stream()
                         .mapToLong(part -> part.loss().savedMs())
                         .max()
