@@ -23,6 +23,7 @@ response
     partitions       int32
     covered          bool          # false for a mirror and an unsaved topic, which cannot return to the cut
     mirror           bool
+    startOffsets     []int64       # the log starts, by partition; empty unless it is covered
   offsets            []Offset      # committed at the cut, in those topics
     group            string
     topicId          uuid

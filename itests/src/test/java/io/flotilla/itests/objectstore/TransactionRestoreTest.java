@@ -71,7 +71,8 @@ final class TransactionRestoreTest {
             destroyUnderLoad(lost, fresh, old);
         }
 
-        assertThat(fresh.out("cluster restore --yes")).contains("offsets of counts\n", "offsets of " + REPARTITION);
+        assertThat(fresh.out("cluster restore --yes"))
+                .contains("records of counts\n", "records of " + REPARTITION.replace("repartition", "changelog"));
 
         Clients clients = new Clients(fresh.bootstrap());
         int restored = clients.consumeAll("input").size();
@@ -114,7 +115,7 @@ final class TransactionRestoreTest {
             Await.until("the backup has newer transactions and purges", () -> {
                 feed(producer, counter);
                 return consumer.beginningOffsets(List.of(purged)).get(purged) > beyondCut
-                        && observer.run("cluster restore").output().contains("offsets of counts\n");
+                        && observer.run("cluster restore").output().contains("records of counts\n");
             });
         }
         feed(producer, counter);
@@ -136,7 +137,7 @@ final class TransactionRestoreTest {
         unzipBucket();
         Cli fresh = clusters.start(1, Map.of());
 
-        assertThat(fresh.out("cluster restore --yes")).contains("2 offsets of debits", "2 offsets of credits");
+        assertThat(fresh.out("cluster restore --yes")).contains("1 record of debits", "1 record of credits");
 
         for (String account : ACCOUNTS) {
             assertThat(CommittedReader.values(new Clients(fresh.bootstrap()), account))

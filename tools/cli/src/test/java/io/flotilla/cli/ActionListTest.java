@@ -34,7 +34,7 @@ class ActionListTest {
             # They add records or topics, and commit only the offsets of what they have processed.
             topic create, produce, consume, group redrive, schema register, schema import, mirror create, mirror update, mirror return
             # They overwrite nothing, and refuse without their own option if retention would delete what they restore.
-            cluster restore, topic restore
+            cluster restore, topic restore, group restore
             # It refuses unless the store is already empty, and then needs --yes.
             backup declare-lost
             # They delete only the topics that they made.

@@ -75,7 +75,7 @@ class FlotillaTest extends CommandFixture {
             partition explain orders                 | 'orders' is not a partition; write TOPIC-N, such as orders-0
             partition explain orders-x               | 'orders-x' is not a partition
             partition explain -1                     | TOPIC-N
-            group                                    | Say what to do: list, describe, explain, alter, pause, resume, seek, export, redrive, delete-offsets or delete.
+            group                                    | Say what to do: list, describe, explain, alter, pause, resume, seek, export, redrive, restore, delete-offsets or delete.
             group list --type queue                  | 'queue' is not allowed; use one of
             group describe g --members --settings    | exclude each other
             group alter g                            | Say what to change

@@ -7,6 +7,7 @@ import io.flotilla.cli.TeamTable.Row;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.ProducerIdentity;
 import io.flotilla.client.records.TransactionRequests;
+import io.flotilla.testing.Await;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.RecordHeader;
@@ -59,7 +60,11 @@ class TeamCommandsTest {
         // The other team also reads this team's topics.
         cluster.admin("group seek billing.reader --create consumer --topic sales.orders --topic sales.gone --to-start");
         cluster.admin("schema register billing.secret-value DIR/text.avsc");
+        cluster.admin("topic create sales.requests sales.results");
+        cluster.admin("group seek sales.job --create consumer --topic sales.requests --to-start");
         cluster.awaitBackup();
+        String preview = "group restore sales.job --as new --output sales.results=new --until-time 0s --at-cut";
+        Await.until("a cut has the group", () -> cluster.run("admin", preview).code() == 0);
         cluster.admin("topic delete sales.gone billing.gone --yes");
         cluster.limitRetention();
         try (KafkaClient client = cluster.connect("admin")) {

@@ -98,7 +98,14 @@ public record CutChoice(MetadataImage image, RestoreRights rights, DescribeCutRe
             SavedTopic then = chosen.definition(topic.topicId());
             if (rights.mayDescribe(then.name())) {
                 topics.add(new Topic(
-                        then.name(), topic.topicId(), chosen.partitions(topic), topic.covered(), then.mirror()));
+                        then.name(),
+                        topic.topicId(),
+                        chosen.partitions(topic),
+                        topic.covered(),
+                        then.mirror(),
+                        topic.partitions().stream()
+                                .map(SavedCut.Partition::startOffset)
+                                .toList()));
             }
         }
         return topics;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Prints {@code backup status}. */
 final class BackupFormat {
@@ -28,6 +29,7 @@ final class BackupFormat {
         out.println("Groups' progress: " + ClusterBackup.describe(backup.groupsLagMs()));
         backup.describeCut().ifPresent(cut -> out.println("Transactions: " + Escapes.line(cut)));
         out.println("Users: " + (backup.savesUsers() ? cluster : "not saved (backup.users.enable is false)"));
+        out.println("Restores go back to: " + Objects.toString(backup.oldestCut(), "no earlier time"));
         out.println();
         listing(backup.topics()).print(out, false);
         int unsaved = backup.topics().size() - backup.savedTopics().size();
@@ -92,6 +94,8 @@ final class BackupFormat {
                 backup.cutLagMs() < 0 ? null : backup.cutLagMs(),
                 "cutObstacle",
                 backup.cutObstacle(),
+                "oldestCut",
+                Objects.toString(backup.oldestCut(), null),
                 "savesUsers",
                 backup.savesUsers(),
                 "topics",

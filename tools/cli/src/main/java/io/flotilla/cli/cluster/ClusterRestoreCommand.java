@@ -66,7 +66,7 @@ final class ClusterRestoreCommand implements Runnable {
                 json ? this::printJson : this::print);
     }
 
-    private void printJson(Report report) {
+    private void printJson(Report report, Restore.@Nullable ChosenCut chosen) {
         spec.commandLine()
                 .getOut()
                 .println(Json.of(Json.object(
@@ -79,7 +79,7 @@ final class ClusterRestoreCommand implements Runnable {
                         "offsetsSaved",
                         time(report.offsetsSavedMs()),
                         "cut",
-                        CutText.json(report.topics()),
+                        CutText.json(report.topics(), chosen),
                         "state",
                         counts(report).rows(),
                         "topics",
@@ -88,7 +88,7 @@ final class ClusterRestoreCommand implements Runnable {
                         missing(report))));
     }
 
-    private void print(Report report) {
+    private void print(Report report, Restore.@Nullable ChosenCut chosen) {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "%s from cluster %s%nLast saved change: state %s, offsets %s%n%n",
@@ -99,7 +99,7 @@ final class ClusterRestoreCommand implements Runnable {
         counts(report).print(out, false);
         out.println();
         topics(report).print(out, false);
-        List<String> cut = CutText.lines(report.topics());
+        List<String> cut = CutText.lines(report.topics(), chosen);
         if (!cut.isEmpty()) {
             out.println();
             cut.forEach(out::println);
@@ -107,7 +107,8 @@ final class ClusterRestoreCommand implements Runnable {
         out.printf("%nMissing:%n");
         missing(report).forEach(what -> out.println("  " + what));
         if (!yes) {
-            out.printf("%nNothing was changed. Add --yes to restore.%n");
+            out.println();
+            out.println(chosen == null ? "Nothing was changed. Add --yes to restore." : CutText.howToRestore(chosen));
         }
     }
 

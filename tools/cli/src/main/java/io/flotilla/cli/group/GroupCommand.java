@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
 @NullMarked
 @Command(
         name = "group",
-        description = "List, describe, explain, configure, pause, seek and delete consumer, share and streams groups.",
+        description =
+                "List, describe, explain, configure, pause, seek, restore and delete consumer, share and streams groups.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             GroupDeleteCommand.class,
@@ -36,6 +37,7 @@ import picocli.CommandLine.Spec;
             GroupExplainCommand.class,
             GroupExportCommand.class,
             GroupRedriveCommand.class,
+            GroupRestoreCommand.class,
             GroupSeekCommand.class
         })
 public final class GroupCommand implements Runnable {
@@ -50,7 +52,7 @@ public final class GroupCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Say what to do: list, describe, explain, alter, pause, resume, seek, export, redrive, delete-offsets or delete.");
+                "Say what to do: list, describe, explain, alter, pause, resume, seek, export, redrive, restore, delete-offsets or delete.");
     }
 
     @Command(name = "list", description = "List the groups, with their dead letters if there are any.")

@@ -1,6 +1,7 @@
 package io.flotilla.cli.topic;
 
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.ProgressLine;
 import io.flotilla.cli.output.Terminal;
@@ -9,12 +10,12 @@ import io.flotilla.client.restore.Restore;
 import io.flotilla.client.restore.RestoreRisk;
 import io.flotilla.client.restore.SavedTopics;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +23,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What {@code topic restore} and {@code cluster restore} share: options, progress, and the report of what went wrong. */
+/** What {@code topic restore} and {@code cluster restore} share: their options, and the frame of a run. */
 @NullMarked
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RestoreOptions {
-    /** A restore that ends sooner shows no progress. */
-    private static final Duration QUIET = Duration.ofSeconds(2);
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -62,6 +60,12 @@ public final class RestoreOptions {
             description =
                     "Take the records, settings and offsets that were superseded at this time, which `cluster health` names.")
     private @Nullable Instant supersededAt;
+
+    @Option(
+            names = "--until-time",
+            paramLabel = "TIME",
+            description = "Restore the last cut before this time: " + TimeArgument.FORMS + ".")
+    private @Nullable Instant until;
 
     @Option(names = "--without-acls", description = "Go on although topics return without their ACLs.")
     private boolean withoutAcls;
@@ -105,6 +109,7 @@ public final class RestoreOptions {
             case SKIPPED_INPUT -> !allowSkippedInput;
             case NO_CUT -> !newestRecords;
             case UNFIT_CUT -> !atCut;
+            case LOST_HISTORY -> true;
             case EXPIRED -> !dropExpired;
             case REPEATED -> !again;
         });
@@ -115,19 +120,26 @@ public final class RestoreOptions {
         return from;
     }
 
+    boolean hasTime() {
+        return until != null;
+    }
+
     /** Lists the store, does the work and prints its result. Then it throws {@link CommandException} if anything was not restored. */
     public <T> void run(
             Supplier<KafkaClient> connect,
             @Nullable String topic,
             boolean dryRun,
             BiFunction<SavedTopics, Restore, T> work,
-            Consumer<T> print) {
+            BiConsumer<T, Restore.@Nullable ChosenCut> print) {
         new Usage(spec)
                 .require(replicationFactor == null || replicationFactor > 0, "--replication-factor must be 1 or more");
         new Usage(spec).require(!(keepExpired && dropExpired), "Give either --keep-expired or --drop-expired.");
         new Usage(spec).require(!(newestRecords && atCut), "Give either --newest-records or --at-cut.");
         new Usage(spec)
                 .require(!beforeRecovery || supersededAt == null, "Give either --before-recovery or --superseded-at.");
+        for (String other : List.of("--before-recovery", "--superseded-at", "--newest-offsets", "--newest-records")) {
+            new Usage(spec).requireAtMostOne("--until-time", other);
+        }
         PrintWriter err = spec.commandLine().getErr();
 
         Restore restore;
@@ -136,7 +148,6 @@ public final class RestoreOptions {
                 ProgressLine line = new ProgressLine(err, Terminal.shows("stderr"))) {
             SavedTopics saved = SavedTopics.read(client, topic);
             saved.problems().forEach(problem -> line.note("warning: " + problem));
-            long start = System.nanoTime();
             restore = new Restore(
                     client,
                     saved,
@@ -146,23 +157,15 @@ public final class RestoreOptions {
                             skipSchemas,
                             beforeRecovery,
                             supersededAt == null ? 0 : supersededAt.toEpochMilli(),
+                            until,
                             newestOffsets,
                             newestRecords,
                             keepExpired,
                             accepted()),
-                    (fraction, text) -> {
-                        Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
-                        if (elapsed.compareTo(QUIET) > 0) {
-                            line.show(elapsed, fraction, text);
-                        }
-                    });
+                    RestoreRun.progress(line));
             result = work.apply(saved, restore);
         }
-        print.accept(result);
-        spec.commandLine().getOut().flush();
-        restore.warnings().forEach(warning -> ("warning: " + warning).lines().forEach(err::println));
-        if (!restore.problems().isEmpty()) {
-            throw new CommandException(String.join("\n", restore.problems()));
-        }
+        print.accept(result, restore.chosenCut().orElse(null));
+        RestoreRun.finish(restore, spec.commandLine());
     }
 }

@@ -96,6 +96,11 @@ final class TopicRestoreCommand implements Runnable {
                                 || (newName != null
                                         && Set.of(RETENTION_MS, RETENTION_BYTES).containsAll(retention.keySet())),
                         "--config needs --as, and takes only retention.ms and retention.bytes.");
+        new Usage(spec)
+                .require(
+                        newName != null || !options.hasTime(),
+                        "--until-time needs a new name for the topic: add --as NAME.");
+        new Usage(spec).requireAtMostOne("--until-time", "--with-deleted");
         options.run(cluster::connect, topic, dryRun, this::restore, this::print);
     }
 
@@ -123,7 +128,8 @@ final class TopicRestoreCommand implements Runnable {
     private Restored restore(SavedTopics saved, Restore restore) {
         if (topic != null && newName != null) {
             return rescue(
-                    new Rescue(restore, newName, withDeleted, limit(RETENTION_MS), limit(RETENTION_BYTES)), topic);
+                    new Rescue(restore, newName, withDeleted, false, limit(RETENTION_MS), limit(RETENTION_BYTES)),
+                    topic);
         }
         List<Topic> topics = saved.withDeadLetters(saved.choose(topic, options.from()));
         RestoreGuard guard = new RestoreGuard(
@@ -150,16 +156,17 @@ final class TopicRestoreCommand implements Runnable {
         return new Restored(schemaVersions, results);
     }
 
-    private void print(Restored restored) {
+    private void print(Restored restored, Restore.@Nullable ChosenCut cut) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.println(Json.of(restored.topics().stream().map(this::json).toList()));
+            out.println(Json.of(
+                    restored.topics().stream().map(result -> json(result, cut)).toList()));
             return;
         }
         if (restored.schemaVersions() > 0) {
             out.println(verb() + " " + Amounts.count(restored.schemaVersions(), "schema version"));
         }
-        restored.topics().forEach(result -> printTopic(out, result));
+        restored.topics().forEach(result -> printTopic(out, result, cut));
         if (dryRun) {
             out.println("Dry run: nothing was restored");
         }
@@ -169,7 +176,7 @@ final class TopicRestoreCommand implements Runnable {
         return dryRun ? "Would restore" : "Restored";
     }
 
-    private void printTopic(PrintWriter out, Restore.Result result) {
+    private void printTopic(PrintWriter out, Restore.Result result, Restore.@Nullable ChosenCut cut) {
         Topic saved = result.topic();
         out.printf(
                 "%s topic %s from cluster %s, %s%n",
@@ -180,17 +187,17 @@ final class TopicRestoreCommand implements Runnable {
                         ? "with the offsets of " + Amounts.count(result.groups().size(), "group")
                         : "as " + newName + (retention.isEmpty() ? " with unlimited retention" : ""));
         partitions(result).print(out, false);
-        CutText.lines(List.of(result)).forEach(out::println);
+        CutText.lines(List.of(result), cut).forEach(out::println);
     }
 
-    private Map<String, @Nullable Object> json(Restore.Result result) {
+    private Map<String, @Nullable Object> json(Restore.Result result, Restore.@Nullable ChosenCut cut) {
         Topic saved = result.topic();
         return Json.object(
                 "topic", newName == null ? saved.name() : newName,
                 "from", saved.clusterId(),
                 "existed", result.existed(),
                 "groups", result.groups(),
-                "cut", CutText.json(List.of(result)),
+                "cut", CutText.json(List.of(result), cut),
                 "partitions", partitions(result).rows());
     }
 

@@ -10,6 +10,7 @@ import io.flotilla.wire.message.DescribeBackupResponse.Deletion;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
 import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param groupsLagMs of groups' progress
  * @param cutLagMs the age of the cut at which a restore would end transactions; 0 if it has them all, and -1 if the cluster has none
  * @param cutObstacle what keeps the cluster from saving a newer cut, if anything
+ * @param oldestCut the earliest time to which a restore can go back; null if the store keeps no cut
  * @param topics the worst first, then by name
  * @param undoable the deletions that a restore can still undo, by topic and cause
  * @param advice what an operator should know, although the backup works
@@ -46,6 +48,7 @@ public record ClusterBackup(
         @Nullable Long groupsLagMs,
         long cutLagMs,
         @Nullable String cutObstacle,
+        @Nullable Instant oldestCut,
         boolean savesUsers,
         List<TopicBackup> topics,
         List<Deletion> undoable,
@@ -91,6 +94,7 @@ public record ClusterBackup(
                         .max()
                         .orElseThrow(),
                 leader.cutObstacle(),
+                leader.oldestCutMs() == 0 ? null : Instant.ofEpochMilli(leader.oldestCutMs()),
                 leader.savesUsers(),
                 merge(leader.topics(), answers),
                 mergeUndoable(answers),

@@ -58,6 +58,9 @@ public final class ClusterRestore {
 
     /** Throws {@link ClientException} if schemas, users or ACLs fail, since topics must not return without them. */
     public Report run() {
+        if (restore.options.until() != null) {
+            restore.chooseCut(source, List.of());
+        }
         RestoreClusterResponse state = readState();
         List<Topic> saved = savedTopics(state);
         RestoreGuard guard = new RestoreGuard(restore, RestoreGuard.Scope.CLUSTER, Map.of(source, saved));
@@ -97,7 +100,8 @@ public final class ClusterRestore {
         try {
             return source.hasState() ? ask(false, false) : NO_STATE;
         } catch (ClientException e) {
-            if (e.error() != ErrorCode.INVALID_RECORD) {
+            // Without the state, a restore takes today's topics, and not the cut's.
+            if (e.error() != ErrorCode.INVALID_RECORD || restore.cutMs() != 0) {
                 throw e;
             }
             restore.fail(e.getMessage());
@@ -153,7 +157,12 @@ public final class ClusterRestore {
 
     private RestoreClusterResponse ask(boolean beforeTopics, boolean afterTopics) {
         RestoreClusterRequest request = new RestoreClusterRequest(
-                source.clusterId(), source.backupId(), beforeTopics, afterTopics, restore.options.supersededMs(), 0);
+                source.clusterId(),
+                source.backupId(),
+                beforeTopics,
+                afterTopics,
+                restore.options.supersededMs(),
+                restore.cutMs());
         restore.showStep(afterTopics ? 1 : 0, "reading the cluster's state");
         RestoreClusterResponse state = LongRequests.call(
                 client,

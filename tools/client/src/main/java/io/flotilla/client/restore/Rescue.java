@@ -3,6 +3,7 @@ package io.flotilla.client.restore;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeCutResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.message.RescueTopicRequest;
@@ -20,11 +21,22 @@ import org.jspecify.annotations.Nullable;
  * throw {@link ClientException}.
  *
  * @param withDeleted also the deleted records that the store still keeps
+ * @param withSettings take the source's settings at the chosen cut, instead of a retention
  * @param retentionMs of the new topic; -1 for no limit. Likewise {@code retentionBytes}
  */
-public record Rescue(Restore restore, String newName, boolean withDeleted, long retentionMs, long retentionBytes) {
+public record Rescue(
+        Restore restore,
+        String newName,
+        boolean withDeleted,
+        boolean withSettings,
+        long retentionMs,
+        long retentionBytes) {
+    static Rescue withSettings(Restore restore, String newName) {
+        return new Rescue(restore, newName, false, true, -1, -1);
+    }
+
     /**
-     * Chooses the source, and prefers this cluster's own topics.
+     * Chooses the source, and prefers this cluster's own topics. For a restore to a time, it chooses the cut too.
      *
      * @param from the id of a cluster, backup or topic; null if only one topic may match
      */
@@ -39,7 +51,10 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                                 || Uuids.text(topic.topicId()).equals(from))
                         .toList(),
                 Topic::own);
-        if (found.isEmpty()) {
+        if (restore.options.until() != null
+                && found.stream().map(Source::of).distinct().count() == 1) {
+            return existingAtCut(found);
+        } else if (found.isEmpty()) {
             throw ClientException.fatal("the object store has no topic " + name + (from == null ? "" : " of " + from)
                     + "; `flotilla backup status` shows what is saved");
         } else if (found.size() > 1) {
@@ -47,6 +62,18 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                     + found.stream().map(Rescue::line).collect(Collectors.joining()));
         }
         return found.get(0);
+    }
+
+    /** Of one cluster's topics with one name, at most one existed at the cut. */
+    private Topic existingAtCut(List<Topic> namesakes) {
+        Topic first = namesakes.getFirst();
+        DescribeCutResponse cut = restore.chooseCut(first.own() ? Cuts.OWN : Source.of(first), List.of());
+        return namesakes.stream()
+                .filter(topic ->
+                        cut.topics().stream().anyMatch(then -> then.topicId().equals(topic.topicId())))
+                .findFirst()
+                .orElseThrow(() -> ClientException.fatal(
+                        "topic " + first.name() + " did not exist at the cut of " + Instant.ofEpochMilli(cut.cutMs())));
     }
 
     private long supersededMs() {
@@ -62,7 +89,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
     /** Creates the topic, and waits until the brokers serve it. */
     public Restore.Result run(Topic source) {
         restore.showStep(0, "reading topic " + source.name());
-        if (!source.own()) {
+        if (!source.own() && restore.cutMs() == 0) {
             RestoreGuard.checkWithoutCut(restore, source);
         }
         RescueTopicResponse response = ask(source, restore.options.dryRun());
@@ -76,6 +103,16 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
             // Only a download finds corrupt objects.
             restore.attempt(() -> ask(source, true));
         }
+        return result(source, response);
+    }
+
+    /** Checks what {@link #run} would do, and changes nothing. */
+    Restore.Result preview(Topic source) {
+        restore.showStep(0, "reading topic " + source.name());
+        return result(source, ask(source, true));
+    }
+
+    private static Restore.Result result(Topic source, RescueTopicResponse response) {
         List<RestoreTopicResponse.Partition> partitions = response.partitions().stream()
                 .map(each -> RestoreTopicResponse.Partition.builder()
                         .startOffset(each.startOffset())
@@ -84,7 +121,10 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                         .bytes(each.bytes())
                         .build())
                 .toList();
-        return new Restore.Result(source, response.existed(), partitions, List.of(), null);
+        Restore.Cut cut = response.cutMs() == 0
+                ? null
+                : new Restore.Cut(response.cutMs(), response.givenUp(), response.givenUpEstimated(), 0);
+        return new Restore.Result(source, response.existed(), partitions, List.of(), cut);
     }
 
     private RescueTopicResponse ask(Topic source, boolean dryRun) {
@@ -100,8 +140,8 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                 retentionMs,
                 retentionBytes,
                 supersededMs(),
-                0,
-                false);
+                restore.cutMs(),
+                withSettings);
         RescueTopicResponse rescued =
                 LongRequests.call(client, request, RescueTopicResponse::progress, restore::showDetail, response -> {
                     String message = response.errorMessage();
@@ -111,7 +151,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                             client,
                             response.errorCode(),
                             "restoring topic " + source.name() + " as " + newName,
-                            breaksRule
+                            breaksRule && !withSettings
                                     ? message + ". Set a retention with --config, or ask an administrator"
                                     : message);
                 });

@@ -3,11 +3,13 @@ package io.flotilla.client.restore;
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.acl.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BuiltInDeadLetterTopic;
+import io.flotilla.wire.message.DescribeCutResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RestoreSchemasRequest;
@@ -18,6 +20,7 @@ import io.flotilla.wire.message.RestoreTopicResponse.Offset;
 import io.flotilla.wire.message.RestoreTopicResponse.Partition;
 import io.flotilla.wire.text.Amounts;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -53,12 +56,14 @@ public final class Restore {
     private boolean hasFailedStep;
     private double stepFraction;
     private String step = "";
+    private @Nullable ChosenCut chosenCut;
 
     /**
      * The operator's choices.
      *
      * @param replicationFactor null for that of the saved topics
      * @param supersededMs prefer the history that was superseded at about this time, in milliseconds since the epoch; 0 for none
+     * @param until restore the last cut before this time; null for the newest state
      * @param newestOffsets do not rewind groups to the saved records
      * @param newestRecords ignore the cut, which can split transactions
      * @param keepExpired lift the retention of topics with expired records
@@ -69,6 +74,7 @@ public final class Restore {
             boolean skipSchemas,
             boolean beforeRecovery,
             long supersededMs,
+            @Nullable Instant until,
             boolean newestOffsets,
             boolean newestRecords,
             boolean keepExpired,
@@ -91,15 +97,19 @@ public final class Restore {
     /**
      * What ending at a cut costs a topic. Times are in milliseconds since the epoch.
      *
-     * @param givenUp how many saved offsets do not return
+     * @param givenUp how many saved records do not return
+     * @param estimated whether that number is an estimate
      * @param givenUpUntilMs when the last of them was saved; 0 if there are none
      */
-    public record Cut(long takenMs, long givenUp, long givenUpUntilMs) {
+    public record Cut(long takenMs, long givenUp, boolean estimated, long givenUpUntilMs) {
         /** How much older the cut is than the last save that it gives up. */
         public Duration age() {
             return Duration.ofMillis(Math.max(0, givenUpUntilMs - takenMs));
         }
     }
+
+    /** The cut that a restore to a time has chosen, and that time. */
+    public record ChosenCut(Instant taken, Instant until) {}
 
     /** How many items of a kind the backup has, and how many of them the restore adds. */
     public record Count(String kind, int saved, int added) {}
@@ -110,6 +120,43 @@ public final class Restore {
         this.options = options;
         this.progress = progress;
         this.dryRun = options.dryRun();
+    }
+
+    /**
+     * Prepares a restore from this cluster's own cuts, which needs no listing of the store.
+     *
+     * @param atCut accept a cut that is much older than the time
+     */
+    public static Restore ofOwnCluster(
+            KafkaClient client, Instant until, boolean atCut, boolean dryRun, Progress progress) {
+        client.retry(() -> ClusterFormat.require(client));
+        Set<RestoreRisk> accepted = atCut ? Set.of(RestoreRisk.UNFIT_CUT) : Set.of();
+        return new Restore(
+                client,
+                new SavedTopics(client, List.of(), List.of(), List.of(), false),
+                new Options(null, dryRun, true, false, 0, until, false, false, false, accepted),
+                progress);
+    }
+
+    /** Chooses the cut for the options' time, at which all further steps end. It describes the offsets of these groups. */
+    DescribeCutResponse chooseCut(Source source, List<String> groups) {
+        Instant until = Objects.requireNonNull(options.until());
+        showStep(0, "choosing the cut");
+        DescribeCutResponse cut = Cuts.before(
+                client, source, until, options.accepted().contains(RestoreRisk.UNFIT_CUT), groups, this::showDetail);
+        chosenCut = new ChosenCut(Instant.ofEpochMilli(cut.cutMs()), until);
+        warnings.addAll(cut.warnings());
+        return cut;
+    }
+
+    /** Empty unless this is a restore to a time. */
+    public Optional<ChosenCut> chosenCut() {
+        return Optional.ofNullable(chosenCut);
+    }
+
+    /** The chosen cut as requests name it; 0 for none. */
+    long cutMs() {
+        return chosenCut == null ? 0 : chosenCut.taken().toEpochMilli();
     }
 
     /** Whether it changes nothing: by the operator's choice, or because it finished earlier. */
@@ -276,7 +323,7 @@ public final class Restore {
                 keptForever.contains(topic),
                 options.supersededMs(),
                 !options.newestRecords(),
-                0);
+                cutMs());
         RestoreTopicResponse restored =
                 LongRequests.call(client, request, RestoreTopicResponse::progress, this::showDetail, response -> {
                     boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();
@@ -342,8 +389,9 @@ public final class Restore {
             OffsetRestore offsets = new OffsetRestore(client, new Topics(client).describe(topic.name()));
             groups.forEach((group, own) -> restoreGroup(offsets, group, own));
         }
-        Cut cut =
-                restored.cutMs() == 0 ? null : new Cut(restored.cutMs(), restored.givenUp(), restored.givenUpUntilMs());
+        Cut cut = restored.cutMs() == 0
+                ? null
+                : new Cut(restored.cutMs(), restored.givenUp(), restored.givenUpEstimated(), restored.givenUpUntilMs());
         return new Result(topic, restored.existed(), restored.partitions(), List.copyOf(groups.keySet()), cut);
     }
 

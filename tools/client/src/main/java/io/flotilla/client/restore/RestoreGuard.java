@@ -105,7 +105,12 @@ public final class RestoreGuard {
     }
 
     private void inspectCut(DescribeSavedTopicResponse records) {
-        if (!records.cutProblem().isEmpty()) {
+        if (records.cutProblem().isEmpty()) {
+            return;
+        }
+        if (restore.cutMs() != 0) {
+            add(RestoreRisk.LOST_HISTORY, records.cutProblem());
+        } else {
             add(records.hasCut() ? RestoreRisk.UNFIT_CUT : RestoreRisk.NO_CUT, records.cutProblem());
         }
     }
@@ -113,7 +118,8 @@ public final class RestoreGuard {
     private DescribeSavedTopicResponse describe(Topic topic, boolean withoutCut) {
         var request = DescribeSavedTopicRequest.builder()
                 .checkCut(!restore.options.newestRecords())
-                .withoutCut(withoutCut);
+                .withoutCut(withoutCut)
+                .cutMs(restore.cutMs());
         return BackupSummary.describe(client, topic, request, restore::showDetail);
     }
 
@@ -147,7 +153,7 @@ public final class RestoreGuard {
                         .filter(topic -> !SavedTopics.isSchemas(topic))
                         .map(topic -> new CheckRestoreRequest.Topic(topic.name(), topic.topicId()))
                         .toList(),
-                0);
+                restore.cutMs());
         restore.showStep(0, "checking the restore");
         return LongRequests.call(
                 client,

@@ -21,6 +21,7 @@ public enum RestoreRisk {
     UNFIT_CUT(
             "the cut at which transactions are whole does not fit the backup",
             "Add --at-cut to end at the cut wherever possible, or --newest-records to take all saved records, which can split any of the last transactions."),
+    LOST_HISTORY("some partitions cannot return as they were at the cut", "Choose a later time."),
     EXPIRED(
             "retention would delete restored records at once",
             "Add --keep-expired to set retention.ms=-1 on these topics, or --drop-expired to let the records go."),
