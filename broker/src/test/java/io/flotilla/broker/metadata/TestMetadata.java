@@ -2,6 +2,7 @@ package io.flotilla.broker.metadata;
 
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
@@ -43,6 +44,10 @@ public final class TestMetadata implements MetadataCache {
     public void restoreTopic(String name, long records) {
         apply(new ClusterRestoreRecord(new UUID(77, ids + 1), new UUID(78, 1), 1, List.of(records), new UUID(0, 0), 0));
         addTopic(name, 1);
+    }
+
+    public void setClusterId(String id) {
+        apply(ClusterIdRecord.builder().clusterId(id).build());
     }
 
     public void setFormatVersion(int version) {

@@ -75,7 +75,9 @@ final class PartitionCut implements PartitionPlan.Facts {
     PartitionCut(ObjectStore store, Origin source, RestorePoint newest, TopicCut topic, long expiredMs) {
         this.store = store;
         this.source = source;
-        this.newest = newest;
+        // A restore to a time checks its own objects. Those of an ended backup would look like an unfinished first
+        // copy.
+        this.newest = topic.chosen() == null ? newest : new RestorePoint(newest.tiered(), newest.copy(), List.of());
         this.topic = topic;
         this.expiredMs = expiredMs;
         this.isListed = source.partition() < topic.partitions().size();
