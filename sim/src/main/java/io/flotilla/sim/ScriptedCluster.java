@@ -21,6 +21,7 @@ import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -86,15 +87,27 @@ public class ScriptedCluster {
     }
 
     <R extends ApiMessage> @Nullable R call(SimBroker broker, ApiMessage request, Class<R> type) {
+        return call(broker, request, type, response -> response);
+    }
+
+    /** Returns null without a response. A response's records are valid only within {@code reader}. */
+    <R extends ApiMessage, T> @Nullable T call(
+            SimBroker broker, ApiMessage request, Class<R> type, Function<R, @Nullable T> reader) {
         short version = request instanceof OffsetCommitRequest
                 ? PlainRequests.COMMIT_VERSION
                 : request instanceof OffsetFetchRequest
                         ? PlainRequests.OFFSET_FETCH_VERSION
                         : ApiKey.of(request.apiKey()).orElseThrow().highestVersion();
-        CompletableFuture<R> answer = new CompletableFuture<>();
+        CompletableFuture<@Nullable T> answer = new CompletableFuture<>();
         client.after(0, () -> {
             client.disconnect(broker.id());
-            client.call(broker.id(), request, version, type, TIMEOUT_MS, answer::complete);
+            client.call(
+                    broker.id(),
+                    request,
+                    version,
+                    type,
+                    TIMEOUT_MS,
+                    response -> answer.complete(response == null ? null : reader.apply(response)));
         });
         await(answer::isDone, "a request does not end");
         return answer.join();

@@ -50,12 +50,12 @@ final class BackupOracle {
 
     /** The records of a sequence of batches, and the outcomes that its markers give them. */
     private static final class Contents {
-        private record Entry(String key, boolean isTombstone) {}
+        private record Entry(@Nullable String key, boolean isTombstone) {}
 
         private final NavigableMap<Long, Entry> visible = new TreeMap<>();
         private final Map<Long, NavigableMap<Long, Entry>> open = new TreeMap<>();
 
-        void add(RecordBatch batch, boolean keyed) {
+        void add(RecordBatch batch) {
             if (TransactionMarker.is(batch)) {
                 end(batch.producerId(), TransactionMarker.parse(batch).commit());
                 return;
@@ -63,9 +63,7 @@ final class BackupOracle {
             Map<Long, Entry> target =
                     batch.isTransactional() ? open.computeIfAbsent(batch.producerId(), id -> new TreeMap<>()) : visible;
             for (Record record : Records.list(batch, MAX_BYTES)) {
-                target.put(
-                        record.offset(),
-                        new Entry(keyed ? record.keyText() : "#" + record.offset(), keyed && record.value() == null));
+                target.put(record.offset(), new Entry(record.keyText(), record.value() == null));
             }
         }
 
@@ -76,12 +74,13 @@ final class BackupOracle {
             }
         }
 
-        /** The offset of each key's value. */
-        Map<String, Long> table(Generation range) {
+        /** The offset of each key's value. Unless the topic is keyed, each record counts as a key of its own. */
+        Map<String, Long> table(Generation range, boolean keyed) {
             Map<String, Long> table = new TreeMap<>();
             visible.subMap(range.startOffset(), range.endOffset())
-                    .forEach((offset, entry) ->
-                            table.compute(entry.key(), (key, old) -> entry.isTombstone() ? null : offset));
+                    .forEach((offset, entry) -> table.compute(
+                            keyed && entry.key() != null ? entry.key() : "#" + offset,
+                            (key, old) -> keyed && entry.isTombstone() ? null : offset));
             return table;
         }
     }
@@ -90,7 +89,6 @@ final class BackupOracle {
         final String name;
         final PartitionId partition;
         final Origin origin;
-        final boolean keyed;
         final String listPrefix;
         final String objectPrefix;
         final Contents committed = new Contents();
@@ -98,13 +96,15 @@ final class BackupOracle {
         long readOffset;
 
         long askedOffset;
+        /** Whether the topic has ever been compacted. */
+        boolean keyed;
+
         Generation saved = Generation.EMPTY;
 
         Truth(Replica replica, String clusterId) {
             name = replica.name();
             partition = replica.id();
             origin = new Origin(clusterId, replica.id().topicId(), replica.id().partition());
-            keyed = replica.config().compact();
             listPrefix = Generations.folder(origin);
             objectPrefix = origin.copyPrefix();
         }
@@ -153,6 +153,7 @@ final class BackupOracle {
             return;
         }
         Truth truth = truths.computeIfAbsent(oracle.historyOf(replica), _ -> begin(replica, clusterId));
+        truth.keyed |= replica.config().compact();
         if (replica.isLeading() && replica.highWatermark() > truth.askedOffset) {
             truth.askedOffset = replica.highWatermark();
             read(replica, truth);
@@ -180,7 +181,7 @@ final class BackupOracle {
                         long before = truth.readOffset;
                         forEach(batches.bytes(), batch -> {
                             if (batch.baseOffset() == truth.readOffset && !batch.isCompacted()) {
-                                truth.committed.add(batch, truth.keyed);
+                                truth.committed.add(batch);
                                 truth.readOffset = batch.nextOffset();
                             }
                         });
@@ -205,8 +206,8 @@ final class BackupOracle {
                                 key -> store.hasExpired(key) && !store.objects().containsKey(key)))) {
             return;
         }
-        Map<String, Long> found = store.inspect(objects -> contents(truth)).table(saved);
-        Map<String, Long> expected = truth.committed.table(saved);
+        Map<String, Long> found = store.inspect(objects -> contents(truth)).table(saved, truth.keyed);
+        Map<String, Long> expected = truth.committed.table(saved, truth.keyed);
         if (truth.readOffset >= Math.max(truth.askedOffset, saved.endOffset()) && !found.equals(expected)) {
             String key = Stream.concat(found.keySet().stream(), expected.keySet().stream())
                     .filter(each -> !Objects.equals(found.get(each), expected.get(each)))
@@ -231,7 +232,7 @@ final class BackupOracle {
         List<AbortedTransaction> aborted = new ArrayList<>();
         for (Piece piece = scan.next(1); piece != null; piece = scan.next(1)) {
             if (piece instanceof Piece.Batches batches) {
-                forEach(Unpooled.wrappedBuffer(batches.bytes()), batch -> contents.add(batch, truth.keyed));
+                forEach(Unpooled.wrappedBuffer(batches.bytes()), batch -> contents.add(batch));
                 aborted.addAll(batches.aborted());
             } else {
                 world.fail("the backup of " + truth.name + " lacks " + piece, null);
