@@ -144,6 +144,7 @@ final class TimeWorkload {
     void step() {
         int kind = plan.mistakes() ? random.nextInt(40) : 0;
         Partition partition = anyPartition(any(topics));
+        operator.world.note("step " + kind + " with " + partition);
         if (kind < 6 && plan.transactions()) {
             transfer();
         } else if (kind < 27) {
@@ -158,6 +159,7 @@ final class TimeWorkload {
             addPartition(partition.topic());
         } else if (kind == 37) {
             int delayMs = any(TimePlan.DELAYS_MS);
+            operator.world.note("the delete delay becomes " + delayMs + " ms");
             delays.put(
                     operator.world.now(), Math.min(delayMs, delays.lastEntry().getValue()));
             operator.configure(
