@@ -62,6 +62,8 @@ import org.jspecify.annotations.NullMarked;
 final class RestoreOperator extends ScriptedCluster {
     private static final int DEADLOCK_SECONDS = 10;
 
+    private record Progress(long nextOffset, long highWatermark) {}
+
     private final Health health;
     private int waitedSeconds;
 
@@ -190,18 +192,19 @@ final class RestoreOperator extends ScriptedCluster {
                     .topics(PlainRequests.fetch(topicId, partition, from).topics())
                     .build();
             Health.Leader leader = health.leader(partition);
-            Long reached = leader == null
+            Progress progress = leader == null
                     ? null
                     : call(leader.broker(), request, FetchResponse.class, response -> {
                         FetchResponse.Partition read = PlainRequests.fetched(response);
-                        return read == null ? null : addCommitted(read, from, entries);
+                        return read == null
+                                ? null
+                                : new Progress(addCommitted(read, from, entries), read.highWatermark());
                     });
-            if (reached == null || reached < highWatermark(partition)) {
-                next = reached == null ? from : reached;
-                pass(10);
-            } else {
+            if (progress != null && progress.nextOffset() >= progress.highWatermark()) {
                 return entries;
             }
+            next = progress == null ? from : progress.nextOffset();
+            pass(10);
         }
         throw new SimulationFailure("the records of " + partition + " do not end", null);
     }

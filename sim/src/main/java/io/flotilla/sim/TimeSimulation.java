@@ -181,9 +181,8 @@ public final class TimeSimulation {
         Map.Entry<Long, NotedCut> previous = cuts.lowerEntry(cut.takenMs());
         long sinceNanos = previous == null ? 0 : previous.getValue().savedNanos();
         long ageMs = (Math.min(world.now(), lostNanos) - sinceNanos) / SimWorld.MILLIS;
-        // What was forgotten within a margin of a tenth of the delay before the cut counts too. Clocks drift by less.
-        long marginNanos = (cut.kept().cut().keptUntilMs() - cut.takenMs()) / 10 * SimWorld.MILLIS;
-        if (!plan.faults() && ageMs < workload.shortestDelaySince(sinceNanos - marginNanos) * 0.8) {
+        // A live topic's last tenth of the delay is a margin, and clocks drift by less than another.
+        if (!plan.faults() && ageMs < workload.shortestDelaySince(sinceNanos) * 0.8) {
             throw new SimulationFailure("a cut that is at most " + ageMs + " ms old is refused: " + why, null);
         }
         reached.add(why.contains("no longer keeps") ? Reached.REFUSED_FORGOTTEN_RECORDS : Reached.REFUSED_EXPIRED_CUT);

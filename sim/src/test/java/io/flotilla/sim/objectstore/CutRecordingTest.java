@@ -119,7 +119,7 @@ class CutRecordingTest {
         for (int i = 0; i < 18; i++) {
             cluster.run(INTERVAL_MS);
         }
-        assertThat(undoList()).isEqualTo(new UndoList(List.of(), deletedMs));
+        assertThat(undoList()).isEqualTo(new UndoList(List.of(), deletedMs + UndoList.graceMs(15 * INTERVAL_MS)));
     }
 
     @ParameterizedTest

@@ -19,9 +19,6 @@ import java.util.UUID;
 
 /** The cut that a restore to a time has chosen. Its requests name the cut by its exact time, so they cannot mix two. Immutable. */
 public record ChosenCut(KeptCut kept, RestoreRules rules) {
-    /** Covers the time from a partition's mark to the end of the cut, and the difference between two brokers' clocks. */
-    private static final long MAX_MARGIN_MS = 60_000;
-
     /** Blocks. Throws {@link ApiException} if the store no longer has the cut. */
     static ChosenCut read(ObjectStore store, String clusterId, UUID backupId, long cutMs, RestoreRules rules)
             throws IOException {
@@ -58,9 +55,7 @@ public record ChosenCut(KeptCut kept, RestoreRules rules) {
 
     /** Whether an undo list that has forgotten records up to this time may lack some of the cut's. */
     boolean isAffectedBy(long forgottenMs) {
-        // An undo list outlasts the delay by as much, so the margin causes no refusal within it.
-        long marginMs = Math.min(MAX_MARGIN_MS, (cut().keptUntilMs() - cut().takenMs()) / 10);
-        return forgottenMs > 0 && forgottenMs >= cut().takenMs() - marginMs && rules.refusesForgottenRecords();
+        return forgottenMs >= cut().takenMs() && rules.refusesForgottenRecords();
     }
 
     /** Throws {@link ApiException} if the cluster had mirrors, which a restore of all of it would lack. */

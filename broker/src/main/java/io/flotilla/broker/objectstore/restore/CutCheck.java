@@ -5,6 +5,7 @@ import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.restore.PartitionPlan.Extent;
 import io.flotilla.broker.objectstore.restore.PartitionPlan.Reason;
 import io.flotilla.broker.objectstore.restore.PartitionPlan.Refuse;
+import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
@@ -13,18 +14,23 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the {@link PartitionPlan} to a topic's partitions, and words its refusals. Blocks.
  *
- * @param expiredMs see {@link PartitionCut#PartitionCut}; 0 unless the topic lives in this cluster
+ * @param usable see {@link PartitionCut#PartitionCut}
  */
-record CutCheck(String topic, TopicCut ofTopic, long expiredMs) {
+record CutCheck(String topic, TopicCut ofTopic, UnaryOperator<UndoList> usable) {
     /** A source that still runs may merge objects between the read of their list and the search for them. */
     private static final int MAX_READS = 3;
 
     private record Planned(PartitionCut partition, PartitionPlan plan) {}
+
+    CutCheck(String topic, TopicCut ofTopic) {
+        this(topic, ofTopic, UnaryOperator.identity());
+    }
 
     boolean hasCut() {
         return ofTopic.cut() != null;
@@ -59,7 +65,7 @@ record CutCheck(String topic, TopicCut ofTopic, long expiredMs) {
     private Planned plan(ObjectStore store, Origin source, RestorePoint first) throws IOException {
         RestorePoint saved = first;
         for (int reads = 1; ; reads++) {
-            PartitionCut partition = new PartitionCut(store, source, saved, ofTopic, expiredMs);
+            PartitionCut partition = new PartitionCut(store, source, saved, ofTopic, usable);
             PartitionPlan plan = PartitionPlan.of(partition);
             if (reads == MAX_READS || !(plan instanceof Refuse refusal && refusal.reason() == Reason.MISSING_OBJECTS)) {
                 return new Planned(partition, plan);

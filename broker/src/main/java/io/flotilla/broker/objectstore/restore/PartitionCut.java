@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ final class PartitionCut implements PartitionPlan.Facts {
     private final Origin source;
     private final RestorePoint newest;
     private final TopicCut topic;
-    private final long expiredMs;
+    private final UnaryOperator<UndoList> usable;
     private final boolean isListed;
     private final SavedCut.Partition cut;
     private final Map<Extent, Result> results = new EnumMap<>(Extent.class);
@@ -70,16 +71,17 @@ final class PartitionCut implements PartitionPlan.Facts {
      * Reads nothing yet.
      *
      * @param newest all that the store has of the partition
-     * @param expiredMs the partition's leader may be deleting the ranges of its undo list up to this time, in milliseconds since the epoch
+     * @param usable drops the ranges of the undo list that the partition's leader may be deleting
      */
-    PartitionCut(ObjectStore store, Origin source, RestorePoint newest, TopicCut topic, long expiredMs) {
+    PartitionCut(
+            ObjectStore store, Origin source, RestorePoint newest, TopicCut topic, UnaryOperator<UndoList> usable) {
         this.store = store;
         this.source = source;
         // A restore to a time checks its own objects. Those of an ended backup would look like an unfinished first
         // copy.
         this.newest = topic.chosen() == null ? newest : new RestorePoint(newest.tiered(), newest.copy(), List.of());
         this.topic = topic;
-        this.expiredMs = expiredMs;
+        this.usable = usable;
         this.isListed = source.partition() < topic.partitions().size();
         this.cut = isListed ? topic.partitions().get(source.partition()) : EMPTY;
     }
@@ -200,13 +202,7 @@ final class PartitionCut implements PartitionPlan.Facts {
 
     private UndoList undoList() throws IOException {
         if (undoList == null) {
-            UndoList saved = UndoList.read(store, source);
-            undoList = saved.retain(range -> range.deletedMs() > expiredMs)
-                    .forgetting(saved.ranges().stream()
-                            .mapToLong(DeletedRange::deletedMs)
-                            .filter(ms -> ms <= expiredMs)
-                            .max()
-                            .orElse(0));
+            undoList = usable.apply(UndoList.read(store, source));
         }
         return undoList;
     }

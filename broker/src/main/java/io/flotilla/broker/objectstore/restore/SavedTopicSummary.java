@@ -85,7 +85,7 @@ public final class SavedTopicSummary {
         } else {
             cut = TopicCut.read(store, recent, image, request.clusterId(), request.topicId(), topic, 0);
         }
-        return cut.thenApply(found -> Optional.of(new CutCheck(topic.name(), found, 0)));
+        return cut.thenApply(found -> Optional.of(new CutCheck(topic.name(), found)));
     }
 
     private static SavedTopic requireSaved(SavedTopic topic) {

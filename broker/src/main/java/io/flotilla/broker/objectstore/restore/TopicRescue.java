@@ -13,6 +13,7 @@ import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.UnfinishedTransactions;
+import io.flotilla.broker.objectstore.undo.DeletedRange;
 import io.flotilla.broker.objectstore.undo.Loans;
 import io.flotilla.broker.objectstore.undo.PartitionRescue;
 import io.flotilla.broker.objectstore.write.StoreCalls;
@@ -169,19 +170,23 @@ public record TopicRescue(
     private PartitionCut.Result find(ObjectStore objects, Origin source, TopicCut cut) throws IOException {
         RestorePoints points = new RestorePoints(objects);
         if (request.cutMs() != 0) {
-            return new CutCheck(request.name(), cut, expiredMs()).restore(objects, source, points.saved(source));
+            return new CutCheck(request.name(), cut, list -> list.forgetting(this::isOver, delayMs()))
+                    .restore(objects, source, points.saved(source));
         }
         Optional<RestorePoint> old = points.superseded(source, request.supersededMs());
         return PartitionCut.Result.all(
                 old.isPresent()
                         ? old.get()
-                        : new PartitionRescue(objects)
-                                .find(source, range -> request.withDeleted() && range.deletedMs() > expiredMs()));
+                        : new PartitionRescue(objects).find(source, range -> request.withDeleted() && !isOver(range)));
     }
 
-    /** A live topic's leader may be deleting the ranges up to this time, because their delay has ended. */
-    private long expiredMs() {
-        return image.topic(request.topicId()) == null ? 0 : nowMs - layers.value(UploadProperties.DELETE_DELAY_MS);
+    /** A live topic's leader may be deleting a range whose delay has ended. */
+    private boolean isOver(DeletedRange range) {
+        return image.topic(request.topicId()) != null && nowMs - range.deletedMs() >= delayMs();
+    }
+
+    private long delayMs() {
+        return layers.value(UploadProperties.DELETE_DELAY_MS);
     }
 
     private CompletableFuture<Void> create(

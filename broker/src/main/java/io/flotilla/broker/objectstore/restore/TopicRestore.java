@@ -283,7 +283,7 @@ public final class TopicRestore {
         RestorePoints points = new RestorePoints(objects);
         // Objects that are missing beyond a chosen cut do not matter.
         RestorePoint saved = isToATime() ? points.saved(source) : points.find(source, supersededMs());
-        PartitionCut.Result found = new CutCheck(request.name(), cut, 0).restore(objects, source, saved);
+        PartitionCut.Result found = new CutCheck(request.name(), cut).restore(objects, source, saved);
         RestorePoint base = found.base();
         UnfinishedTransactions unfinished = new UnfinishedTransactions(objects, base);
         if (!request.dryRun()) {

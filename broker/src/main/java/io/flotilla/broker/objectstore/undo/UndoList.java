@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The deleted ranges of one partition whose objects must stay in the store. Immutable; methods that take the store block.
  *
  * @param ranges in the order of their deletion
- * @param forgottenMs the newest time at which records left the backup that no range holds any more, in milliseconds since the epoch by the
+ * @param forgottenMs the newest time at which records left the backup that no range holds any more, plus the range's grace, in milliseconds since the epoch by the
  *     partition leader's clock; 0 if none. A cut from before it may lack values. A trim without a delete delay does not count, because
  *     its gap shows. Since format version 10
  */
@@ -29,6 +29,8 @@ public record UndoList(List<DeletedRange> ranges, long forgottenMs) {
 
     /** Moves of the log start merge into about this many ranges per delay, however often a client trims. */
     private static final int PERIODS = 100;
+
+    private static final long MAX_GRACE_MS = 60_000;
 
     public UndoList(List<DeletedRange> ranges) {
         this(ranges, 0);
@@ -84,6 +86,24 @@ public record UndoList(List<DeletedRange> ranges, long forgottenMs) {
     /** Records that the list lacks what left the backup at a time. */
     public UndoList forgetting(long deletedMs) {
         return new UndoList(ranges, Math.max(forgottenMs, deletedMs));
+    }
+
+    /**
+     * Drops the ranges whose delay has ended. Their forgotten time includes the grace, because a cut's time is later than its marks, and
+     * comes from another clock.
+     */
+    public UndoList forgetting(Predicate<DeletedRange> isOver, long delayMs) {
+        return retain(isOver.negate())
+                .forgetting(ranges.stream()
+                        .filter(isOver)
+                        .mapToLong(range -> range.deletedMs() + graceMs(delayMs))
+                        .max()
+                        .orElse(0));
+    }
+
+    /** How long a range outlasts a delay, in milliseconds. A rescue that finds it at the last moment has this long to borrow its objects. */
+    public static long graceMs(long delayMs) {
+        return Math.min(delayMs / 10, MAX_GRACE_MS);
     }
 
     /** The time of the last of the oldest ranges whose newest objects are missing, or 0. */

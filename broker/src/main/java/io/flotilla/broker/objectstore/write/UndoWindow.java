@@ -38,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Each change and each sweep reads the list from the store, because a save that failed may have taken effect.
  */
 final class UndoWindow implements Job {
-    /** A rescue that finds a range at the last moment has this long to borrow its objects, or a tenth of a short delay. */
-    private static final long MAX_GRACE_MS = 60_000;
-
     private final Leadership leader;
     private final TierServices services;
     private final Runnable sweepCopies;
@@ -160,8 +157,7 @@ final class UndoWindow implements Job {
         long delayMs = delayMs();
         return leader.replica().isCleanupPaused()
                 ? Hold.indefinite(Hold.Reason.UNDO_WINDOW)
-                : new Hold(Hold.Reason.UNDO_WINDOW, deletedMs + Math.min(delayMs / 10, MAX_GRACE_MS))
-                        .extendedBy(delayMs);
+                : new Hold(Hold.Reason.UNDO_WINDOW, deletedMs + UndoList.graceMs(delayMs)).extendedBy(delayMs);
     }
 
     List<Undoable> undoable() {
@@ -196,24 +192,21 @@ final class UndoWindow implements Job {
     @Override
     public CompletableFuture<?> run() {
         return read().thenCompose(found -> {
-            UndoList rest = found.retain(range -> !isOver(range));
+            UndoList rest = services.allows(FormatGate.CUT_HISTORY)
+                    ? found.forgetting(this::isOver, delayMs())
+                    : found.retain(range -> !isOver(range));
             if (rest.ranges().size() == found.ranges().size()) {
                 return call(found::lostUntilMs).thenAccept(lostMs -> {
                     lostUntilMs = lostMs;
                     nextCheckMs = services.elapsedMs() + services.settings().sweepIntervalMs();
                 });
             }
-            long lastOverMs = found.ranges().stream()
-                    .filter(range -> services.allows(FormatGate.CUT_HISTORY) && isOver(range))
-                    .mapToLong(DeletedRange::deletedMs)
-                    .max()
-                    .orElse(0);
             UndoList over = found.retain(range -> range.tiered() && isOver(range));
             // The sweep would find these only by listing the whole partition. Formatting many keys is too slow for the
             // loop.
             return call(store -> over.keys().distinct().toList())
                     .thenCompose(keys -> gate.get().delete(keys, DeletionGate.Source.UNDO_LIST))
-                    .thenCompose(deleted -> save(rest.forgetting(lastOverMs)))
+                    .thenCompose(deleted -> save(rest))
                     .thenRun(sweepCopies);
         });
     }
