@@ -149,6 +149,21 @@ final class RestoreToATimeTest {
     }
 
     @Test
+    void aRepeatedRestoreAddsTheTopicsThatAreMissing() {
+        cli.out("topic create second -p 2");
+        good = awaitCut();
+        cli.out(restoreAs("v2") + " --yes");
+        cli.out("topic alter input -c cleanup.policy=compact --yes");
+
+        var again =
+                cli.run(restoreAs("v2") + " --output second=second-fixed --yes").orFail();
+
+        assertThat(again.output()).contains("Restored group copier as v2");
+        assertThat(again.errors()).contains("input input is compacted");
+        assertThat(values(cli, "second-fixed")).isEmpty();
+    }
+
+    @Test
     void anApplicationNeedsItsInputSinceTheCut() {
         cli.out("topic trim input --partition 0 --before-offset 3 --yes");
         cli.out(restoreAs("v2"));

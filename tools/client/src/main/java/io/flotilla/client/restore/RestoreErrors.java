@@ -9,20 +9,26 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the responses of a restore. It needs several rights on up to two topics, so the broker says which one is missing. */
+/** Checks the responses of a restore. It needs several rights on topics and groups, so the broker says which one is missing. */
 @NullMarked
 final class RestoreErrors {
     private static final Pattern MISSING_RIGHT =
-            Pattern.compile("This needs (READ|DELETE|CREATE|WRITE|DESCRIBE) on topic '(.*)'");
+            Pattern.compile("This needs (READ|DELETE|CREATE|WRITE|DESCRIBE) on (topic|group) '(.*)'");
 
     private RestoreErrors() {}
 
     /** Throws {@link ClientException} for an error. */
     static void check(KafkaClient client, short code, String doing, @Nullable String message) {
         Matcher missing = MISSING_RIGHT.matcher(String.valueOf(message));
-        if (code == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code() && missing.matches()) {
+        boolean isDenied = code == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()
+                || code == ErrorCode.GROUP_AUTHORIZATION_FAILED.code();
+        if (isDenied && missing.matches()) {
+            Operation operation = Operation.valueOf(missing.group(1));
+            String name = missing.group(3);
             throw ClientException.denied(
-                    doing, client.user(), Operation.valueOf(missing.group(1)).onTopic(missing.group(2)));
+                    doing,
+                    client.user(),
+                    missing.group(2).equals("topic") ? operation.onTopic(name) : operation.onGroup(name));
         }
         client.check(code, doing, message, Operation.ALTER.onCluster());
     }
