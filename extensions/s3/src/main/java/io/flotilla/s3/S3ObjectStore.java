@@ -75,7 +75,27 @@ final class S3ObjectStore implements ObjectStore {
             if (e instanceof S3Exception answer && answer.statusCode() == RANGE_NOT_SATISFIABLE) {
                 return ByteBuffer.allocate(0);
             }
+            if (e instanceof S3Exception answer && isDenial(answer) && isUnlisted(key)) {
+                throw new ObjectStoreException(
+                        ObjectStoreException.Kind.NOT_FOUND, "Object " + key + " does not exist in bucket " + bucket);
+            }
             throw S3Errors.translate("read " + key, bucket, e);
+        }
+    }
+
+    private static boolean isDenial(S3Exception answer) {
+        return answer.awsErrorDetails() != null
+                && "AccessDenied".equals(answer.awsErrorDetails().errorCode());
+    }
+
+    /** Ceph denies the read of a missing key if the credentials may list only a prefix. False if the listing fails too. */
+    private boolean isUnlisted(String key) {
+        try {
+            // A key sorts before all others that begin with it.
+            return list(key, "").objects().stream()
+                    .noneMatch(object -> object.key().equals(key));
+        } catch (ObjectStoreException e) {
+            return false;
         }
     }
 

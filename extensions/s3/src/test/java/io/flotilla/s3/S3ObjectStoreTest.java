@@ -159,10 +159,22 @@ class S3ObjectStoreTest {
 
     @Test
     void aDownloadThatBreaksOffIsRepeatedAndARefusedOneIsNot() throws IOException {
-        answerWith(new Answer(206, "ab", 2), new Answer(206, "abcd"), error(403, "AccessDenied", "Access Denied"));
+        answerWith(
+                new Answer(206, "ab", 2),
+                new Answer(206, "abcd"),
+                error(403, "AccessDenied", "Access Denied"),
+                page(false, "<Contents><Key>root/key</Key><Size>4</Size></Contents>"));
         assertThat(UTF_8.decode(store.get("key", 0, 4)).toString()).isEqualTo("abcd");
         assertFails(Kind.REFUSED, "s3:GetObject", () -> store.get("key", 0, 4));
-        assertThat(requests).hasSize(3);
+        assertThat(requests).hasSize(4);
+    }
+
+    @Test
+    void aDeniedReadCountsAsMissingOnlyIfAListingLacksTheKey() {
+        Answer denied = error(403, "AccessDenied");
+        answerWith(denied, page(false, "<Contents><Key>root/key2</Key><Size>4</Size></Contents>"), denied, denied);
+        assertFails(Kind.NOT_FOUND, "does not exist", () -> store.get("key", 0, 4));
+        assertFails(Kind.REFUSED, "read key", () -> store.get("key", 0, 4));
     }
 
     @Test
