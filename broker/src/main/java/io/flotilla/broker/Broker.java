@@ -486,6 +486,11 @@ public final class Broker {
         if (!controlled) {
             return CompletableFuture.completedFuture(null);
         }
+        CompletableFuture<?> prepared = components.prepareStop();
+        return prepared.isDone() ? handOver() : prepared.thenComposeAsync(nothing -> handOver(), loop);
+    }
+
+    private CompletableFuture<Void> handOver() {
         MetadataImage image = parts.metadata().image();
         long deadline = deadline();
         HandOver handOver = new HandOver(

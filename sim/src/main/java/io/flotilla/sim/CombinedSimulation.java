@@ -45,7 +45,7 @@ public final class CombinedSimulation {
         this.cluster = new SimCluster(plan.brokers(), loops, world, network, oracle, variant, true, plan.properties());
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
-        this.findings = new Findings(violation -> world.fail(violation, null), excuse -> world.excuse(excuse, true));
+        this.findings = new Findings(violation -> world.fail(violation, null));
         this.run = new CombinedRun(new Stage(plan, network, cluster, oracle, findings), ledger);
     }
 

@@ -8,7 +8,6 @@ import io.flotilla.sim.combined.CombinedPlan.Retention;
 import io.flotilla.sim.combined.CombinedPlan.Step;
 import io.flotilla.sim.combined.CombinedPlan.Store;
 import io.flotilla.sim.combined.Reached;
-import io.flotilla.sim.world.Excuse;
 import io.flotilla.sim.world.Variant;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,22 +58,20 @@ class CombinedSimulationTest {
     }
 
     @Test
-    void seedsReachEveryFeatureAndKnownFault() {
-        Set<Object> missing = new LinkedHashSet<>(List.of(Reached.values()));
+    void seedsReachEveryFeature() {
+        Set<Reached> missing = new LinkedHashSet<>(List.of(Reached.values()));
         // It needs a rare coincidence, so GroupStartTest scripts it.
         missing.remove(Reached.MISSED_BY_PATTERN);
-        Stream.of(Excuse.values()).filter(Excuse::isKnownFault).forEach(missing::add);
         for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
             Outcome outcome = play(seed, planFor(missing.iterator().next()));
             assertThat(outcome.result().failure()).as("seed %d", seed).isNull();
             missing.removeAll(outcome.reached());
-            missing.removeAll(outcome.result().excuses());
         }
         assertThat(missing).isEmpty();
     }
 
     /** Returns a plan that is likely to reach a goal, and many others with it. */
-    private static CombinedPlan planFor(Object goal) {
+    private static CombinedPlan planFor(Reached goal) {
         Set<Step> steps = EnumSet.complementOf(
                 EnumSet.of(Step.FAULTS, Step.ADMIN_PAUSES, Step.CRASH_AT_GROWTH, Step.STOPPED_GROUPS, Step.LONG_REST));
         switch (goal) {
@@ -88,7 +84,7 @@ class CombinedSimulationTest {
         }
         return new CombinedPlan(
                 steps,
-                goal == Excuse.DISTANT_CUT ? 80 : 1,
+                goal == Reached.TIERED ? 80 : 1,
                 goal == Reached.TIERED ? Store.TIERS : Store.BACKUPS,
                 goal == Reached.OUTLASTED_RETENTION ? Retention.SHORTER_THAN_DELAY : Retention.HELD,
                 goal == Reached.REDROVE_OVERSIZED_JOB);

@@ -75,6 +75,16 @@ public interface Component {
         return null;
     }
 
+    /**
+     * Finishes what needs this broker's leaderships, before a controlled shutdown hands them over. Runs on the metadata loop, also before
+     * {@link #metadataLoaded}.
+     *
+     * @return completes on any thread within a few seconds. The shutdown ignores a failure
+     */
+    default CompletableFuture<?> prepareStop() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** The tasks that the broker stops just before it calls {@link #stop}. The component starts each itself. On the metadata loop. */
     default List<PeriodicTask> tasks() {
         return List.of();

@@ -107,6 +107,13 @@ public final class Components implements Component {
         return null;
     }
 
+    /** Never fails. */
+    @Override
+    public CompletableFuture<?> prepareStop() {
+        return CompletableFuture.allOf(all.stream().map(Component::prepareStop).toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null);
+    }
+
     /** May be called from any thread, and never fails: it logs a component that fails to stop, and stops the rest. */
     @Override
     public CompletableFuture<Void> stop() {

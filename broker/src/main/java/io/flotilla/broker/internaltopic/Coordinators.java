@@ -142,6 +142,11 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         return withHost(key, host -> host.submitConfirmed(key, command));
     }
 
+    /** The same on the machine of a partition. Unlike a read, the command runs at once, and the confirmation follows. */
+    public final <R> CompletableFuture<R> submitConfirmed(PartitionId partition, Function<S, Outcome<R>> command) {
+        return withHost(partition, host -> host.submitConfirmed(NO_KEY, command));
+    }
+
     /** Runs a command whose records join a producer's transaction. Also fails with the partition's reason to refuse the producer. */
     public final <R> CompletableFuture<R> submit(
             String key, TransactionalWrite write, Function<S, Outcome<R>> command) {

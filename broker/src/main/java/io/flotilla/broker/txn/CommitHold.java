@@ -38,12 +38,12 @@ final class CommitHold {
     }
 
     /** Responds with the partition once no commit is under way, and with nothing if the hold ends first or another cut has it. */
-    Outcome<OptionalInt> begin(long id) {
+    Outcome<OptionalInt> begin(long id, long limitMs) {
         if (cutId != null) {
             return Outcome.read(response(false));
         }
         cutId = id;
-        timers.schedule(EXPIRY, TransactionCoordinators.MAX_HOLD_MS, () -> end(id));
+        timers.schedule(EXPIRY, limitMs, () -> end(id));
         if (!isCommitting.getAsBoolean()) {
             return Outcome.read(response(true));
         }

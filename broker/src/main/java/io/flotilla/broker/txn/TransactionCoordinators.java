@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.Liveness;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransactionOutcomesResponse;
@@ -28,9 +29,6 @@ import java.util.function.IntSupplier;
 public final class TransactionCoordinators extends Coordinators<TransactionMachine> {
     /** The topic that holds the state of transactional ids. */
     public static final String TOPIC = TopicNames.TRANSACTION_STATE;
-
-    /** For how many milliseconds a cut can delay a commit. */
-    public static final long MAX_HOLD_MS = 500;
 
     private final TransactionServices services;
 
@@ -78,22 +76,20 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
     }
 
     /**
-     * Makes new commits wait for a cut, up to {@link #MAX_HOLD_MS}. Completes with the partitions of the coordinators here whose earlier
-     * commits have all their markers.
+     * Makes a coordinator's new commits wait for a cut, up to {@code limitMs}. Completes with true once its earlier commits have all their
+     * markers. Never fails.
      */
-    public CompletableFuture<List<Integer>> holdCommits(long cutId) {
-        return partitionsOf(machine -> machine.hold().begin(cutId));
+    public CompletableFuture<Boolean> holdCommits(PartitionId partition, long cutId, long limitMs) {
+        return holds(read(partition, machine -> machine.hold().begin(cutId, limitMs)));
     }
 
-    /** Ends the hold. Completes with the partitions of the coordinators that have led and held their commits throughout. */
-    public CompletableFuture<List<Integer>> releaseCommits(long cutId) {
-        return partitionsOf(machine -> machine.hold().end(cutId));
+    /** Ends the hold at once. Completes with whether the coordinator has led and held its commits throughout. Never fails. */
+    public CompletableFuture<Boolean> releaseCommits(PartitionId partition, long cutId) {
+        return holds(submitConfirmed(partition, machine -> machine.hold().end(cutId)));
     }
 
-    private CompletableFuture<List<Integer>> partitionsOf(Function<TransactionMachine, Outcome<OptionalInt>> command) {
-        return readAll(command)
-                .thenApply(all ->
-                        all.stream().flatMapToInt(OptionalInt::stream).boxed().toList());
+    private static CompletableFuture<Boolean> holds(CompletableFuture<OptionalInt> answer) {
+        return answer.handle((partition, failure) -> failure == null && partition.isPresent());
     }
 
     /** Answers what the coordinators on this broker know of open transactions. */

@@ -1,6 +1,5 @@
 package io.flotilla.broker.txn;
 
-import static io.flotilla.broker.txn.TransactionCoordinators.MAX_HOLD_MS;
 import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitHoldTest extends CoordinatorFixture {
+    private static final long MAX_HOLD_MS = 500;
     private static final long CUT = 7;
     private static final OptionalInt HOLDS = OptionalInt.of(0);
 
@@ -97,7 +97,7 @@ class CommitHoldTest extends CoordinatorFixture {
     }
 
     private CompletableFuture<OptionalInt> hold(long cut) {
-        return submit(machine -> machine.hold().begin(cut));
+        return submit(machine -> machine.hold().begin(cut, MAX_HOLD_MS));
     }
 
     private OptionalInt release(long cut) {

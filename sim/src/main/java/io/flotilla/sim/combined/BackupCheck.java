@@ -9,7 +9,6 @@ import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.combined.CombinedPlan.Step;
 import io.flotilla.sim.combined.CombinedPlan.Store;
 import io.flotilla.sim.ledger.Ledger;
-import io.flotilla.sim.world.Excuse;
 import io.flotilla.wire.message.SavedCut;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +17,6 @@ import java.util.UUID;
 
 /** Reads the object store as a restore would: it must have each saved topic's records and dead letters, and a recent cut. */
 final class BackupCheck {
-    /** At this round trip, the steps of a cut outlast its hold. */
-    private static final int DISTANT_MS = 80;
-
     private final Stage stage;
     private final CombinedPlan plan;
 
@@ -39,7 +35,7 @@ final class BackupCheck {
         if (cutMs(image) >= sinceMs) {
             stage.findings().reach(Reached.SAVED_CUT);
         } else {
-            stage.findings().objectUnless(isDistant(), Excuse.DISTANT_CUT, "the healed cluster saves no cut");
+            stage.findings().object("the healed cluster saves no cut");
         }
     }
 
@@ -76,12 +72,8 @@ final class BackupCheck {
                 || saved(image, partition).endOffset() >= end;
     }
 
-    /**
-     * Judges the cut after the clients, and then all brokers, have stopped in good order.
-     *
-     * @param idleMs how long before the brokers the clients had stopped
-     */
-    void requireLastCut(MetadataImage image, long idleMs) {
+    /** Judges the cut after the clients, and then all brokers, have stopped in good order. */
+    void requireLastCut(MetadataImage image) {
         for (Partition partition : Ledger.ENTRIES) {
             UUID topicId = image.topic(partition.topic()).id();
             long end = cut(image).stream()
@@ -93,18 +85,9 @@ final class BackupCheck {
                     .findFirst()
                     .orElse(0);
             if (end < saved(image, partition).endOffset()) {
-                boolean hasty = idleMs < 2L * CombinedPlan.CUT_INTERVAL_MS;
-                stage.findings()
-                        .objectUnless(
-                                hasty || isDistant(),
-                                hasty ? Excuse.STOP_WITHOUT_CUT : Excuse.DISTANT_CUT,
-                                "after a clean stop, a restore would end " + partition + " at " + end);
+                stage.findings().object("after a clean stop, a restore would end " + partition + " at " + end);
             }
         }
-    }
-
-    private boolean isDistant() {
-        return plan.roundTripMs() >= DISTANT_MS;
     }
 
     private Optional<SavedCut> cut(MetadataImage image) {

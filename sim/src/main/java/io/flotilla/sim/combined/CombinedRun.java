@@ -112,7 +112,6 @@ public final class CombinedRun {
                 .filter(Objects::nonNull)
                 .toList());
         producers.stop();
-        long idleSinceMs = stage.nowMs();
         awaitNone(this::unrest);
         if (stage.plan().has(Step.LONG_REST)) {
             awaitNone(
@@ -120,13 +119,11 @@ public final class CombinedRun {
         }
         MetadataImage image = image();
         Findings unsaved = backups.unsaved(image, shop.partitions());
-        unsaved.excuses().forEach(stage.findings()::excuse);
         unsaved.reached().forEach(stage.findings()::reach);
-        long idleMs = stage.nowMs() - idleSinceMs;
         world.note("phase: the brokers stop");
         cluster.all().forEach(SimBroker::stop);
         await(() -> cluster.running().isEmpty(), "the brokers do not stop");
-        backups.requireLastCut(image, idleMs);
+        backups.requireLastCut(image);
     }
 
     /** Describes what a cluster without clients has yet to finish. */

@@ -219,7 +219,6 @@ final class Shop {
 
     /** Stops the clients, once nothing is {@link #unfinished}. */
     void stop() {
-        jobs.undone().excuses().forEach(stage.findings()::excuse);
         redrives.stop();
         groups.forEach(ShopGroup::stop);
         queue.stop();

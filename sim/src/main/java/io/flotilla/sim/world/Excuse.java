@@ -34,11 +34,7 @@ public enum Excuse {
     REBUILT_OBJECT(1, "A restored cluster writes a deleted object again, with the same bytes."),
     LAST_OF_RACK(1, "The operator cancels the decommission of a rack's last broker, which a reassignment needs."),
     UNFIT_LEADER(36, "A broker gets no leadership back for a while after a fault."),
-    UNFIT_FOLLOWER(18, "A broker gets no consumers back for a while after a fault."),
-
-    // Known faults of the brokers and the tools, which only the ledger's combined run meets.
-    DISTANT_CUT("Brokers that are far apart save no cut while transactions commit."),
-    STOP_WITHOUT_CUT("A clean stop takes no cut, so a restore gives up saved transactions.");
+    UNFIT_FOLLOWER(18, "A broker gets no consumers back for a while after a fault.");
 
     private final int ceilingPercent;
     private final String sentence;
@@ -46,16 +42,6 @@ public enum Excuse {
     Excuse(int ceilingPercent, String sentence) {
         this.ceilingPercent = ceilingPercent;
         this.sentence = sentence;
-    }
-
-    /** Names a known fault. No seed of the full suite may need it. */
-    Excuse(String sentence) {
-        this(0, sentence);
-    }
-
-    /** Whether it stands for a fault of Flotilla that awaits its fix, and not for a limit of any system. */
-    public boolean isKnownFault() {
-        return ceilingPercent == 0;
     }
 
     /** The largest share of the full suite's seeds in which it may apply: the measured share, and a margin for a run of 500. */

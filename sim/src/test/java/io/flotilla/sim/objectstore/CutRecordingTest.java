@@ -6,6 +6,7 @@ import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.CutHistory;
 import io.flotilla.broker.objectstore.backup.KeptCut;
 import io.flotilla.broker.objectstore.undo.UndoList;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.log.remote.ObjectStore;
@@ -20,8 +21,10 @@ import io.flotilla.sim.workloads.transactions.TransactionalProducer;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Settings;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.sim.world.SimWorld;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteRecordsResponse;
@@ -46,24 +49,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CutRecordingTest {
     private static final Partition OUT = new Partition("out", 0);
     private static final int INTERVAL_MS = 4_000;
+    private static final int LONG_INTERVAL_MS = 24_000;
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
 
-    private final CalmCluster cluster = new CalmCluster(Map.of(
-            "remote.log.storage.system.enable", "true",
-            "remote.storage.url", "s3://simulated",
-            "remote.storage.upload.interval.ms", String.valueOf(INTERVAL_MS),
-            "remote.storage.backup.interval.ms", String.valueOf(INTERVAL_MS),
-            "remote.storage.delete.delay.ms", "0",
-            "transaction.state.log.num.partitions", "1",
-            "transaction.max.timeout.ms", "3600000",
-            "log.cleaner.backoff.ms", "200"));
-    private final SimObjectStore store = cluster.addObjectStore();
+    private CalmCluster cluster;
+    private SimObjectStore store;
     private SimClient client;
 
     @BeforeEach
     void start() {
+        start(INTERVAL_MS);
+    }
+
+    private void start(int intervalMs) {
+        cluster = new CalmCluster(Map.of(
+                "remote.log.storage.system.enable", "true",
+                "remote.storage.url", "s3://simulated",
+                "remote.storage.upload.interval.ms", String.valueOf(intervalMs),
+                "remote.storage.backup.interval.ms", String.valueOf(intervalMs),
+                "remote.storage.delete.delay.ms", "0",
+                "transaction.state.log.num.partitions", "1",
+                "transaction.max.timeout.ms", "3600000",
+                "log.cleaner.backoff.ms", "200"));
+        store = cluster.addObjectStore();
         cluster.start(3);
         cluster.createTopic(OUT.topic(), 1);
         client = new SimClient("application", "10.0.1.7", cluster.world, cluster.network);
@@ -136,6 +146,98 @@ class CutRecordingTest {
 
         assertThat(statuses()).allMatch(status -> status.cutLagMs() == 0);
         assertThat(savedPartition()).contains(new SavedCut.Partition(0, 2, 2, term(), true));
+    }
+
+    @Test
+    void distantBrokersSaveCutsWhileTransactionsCommit() {
+        configure(Map.of("backup.enable", "true"));
+        List<TransactionalProducer> producers = List.of(producer("a"), producer("b"), producer("c"));
+        for (int one = 1; one <= 3; one++) {
+            String host = cluster.broker(one).host();
+            cluster.network.setLink(host, cluster.broker(one % 3 + 1).host(), 160 * SimWorld.MILLIS, 100_000_000);
+        }
+        producers.forEach(producer -> client.after(0, () -> keepCommitting(producer)));
+
+        for (int i = 0; i < 3; i++) {
+            long before = savedEnd();
+            cluster.run(2 * INTERVAL_MS);
+            assertThat(savedEnd()).isGreaterThan(before);
+        }
+    }
+
+    private void keepCommitting(TransactionalProducer producer) {
+        producer.begin();
+        producer.send(
+                List.of(new Write(OUT, List.of("key"), List.of())),
+                10_000,
+                sent -> producer.commit(committed -> keepCommitting(producer)));
+    }
+
+    @Test
+    void aCutFollowsSoonAfterCommitsPauseButOnlyOncePerInterval() {
+        TransactionalProducer producer = justAfterACut();
+        commit(producer);
+        cluster.run(LONG_INTERVAL_MS / 3);
+        assertThat(savedEnd()).isEqualTo(2);
+
+        commit(producer);
+        cluster.run(LONG_INTERVAL_MS / 3);
+        assertThat(savedEnd()).isEqualTo(2);
+    }
+
+    @Test
+    void aCleanStopSavesALastCut() {
+        commit(justAfterACut());
+        List<SimBroker> brokers = Stream.of(1, 2, 3).map(cluster::broker).toList();
+        String prefix =
+                CutFolder.prefix(cluster.image(1).clusterId(), cluster.image(1).backupId());
+        brokers.forEach(SimBroker::stop);
+        cluster.run(1_000);
+
+        assertThat(brokers).noneMatch(SimBroker::isRunning);
+        assertThat(store.inspect(objects -> CutFolder.read(objects, prefix))
+                        .orElseThrow()
+                        .topics())
+                .flatMap(SavedCut.Topic::partitions)
+                .map(SavedCut.Partition::endOffset)
+                .containsExactly(2L);
+    }
+
+    @Test
+    void anOpenTransactionDelaysAStopOnlyBriefly() {
+        write(justAfterACut());
+        cluster.broker(2).stop();
+        cluster.run(6_000);
+
+        assertThat(cluster.broker(2).isRunning()).isFalse();
+    }
+
+    /** Returns a producer of a cluster whose next regular cut is a long interval away. */
+    private TransactionalProducer justAfterACut() {
+        start(LONG_INTERVAL_MS);
+        configure(Map.of("backup.enable", "true"));
+        TransactionalProducer producer = producer("a");
+        for (int i = 0; i < 100; i++) {
+            cluster.run(LONG_INTERVAL_MS / 40);
+        }
+        long takenMs = savedCut().orElseThrow().takenMs();
+        while (savedCut().orElseThrow().takenMs() == takenMs) {
+            cluster.run(200);
+        }
+        return producer;
+    }
+
+    @Test
+    void anUndoListRemembersRecordsThatLeftWithoutADelay() {
+        configure(Map.of("backup.enable", "true"));
+        Replica leader = TransactionCluster.replica(cluster.broker(1), "out-0");
+        cluster.append(leader);
+        cluster.run(2 * INTERVAL_MS);
+        assertThat(undoList()).isEqualTo(UndoList.EMPTY);
+
+        configure(Map.of("backup.enable", "false"));
+        cluster.runUntil(() -> undoList().forgottenMs() > 0);
+        assertThat(undoList().ranges()).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.flotilla.sim.objectstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.replica.Replica;
@@ -53,7 +54,9 @@ class RescueTest {
         backup.fill();
         run(1_000);
         records = backup.records();
-        objects = stored().stream().filter(key -> key.endsWith(".records")).toList();
+        // The store may also have the sources of a merge, which go without a delay.
+        RestorePoint saved = backup.store.inspect(store -> new RestorePoints(store).saved(backup.origin));
+        objects = saved.objects().stream().map(saved::key).toList();
     }
 
     private Set<String> stored() {

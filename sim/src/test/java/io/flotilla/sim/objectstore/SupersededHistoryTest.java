@@ -10,6 +10,7 @@ import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.objectstore.generation.RestorePoint;
 import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.objectstore.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.ObjectStore.StorageClass;
@@ -60,6 +61,7 @@ class SupersededHistoryTest {
     @ParameterizedTest
     @ValueSource(strings = {TIERED, COPIED})
     void eachRestoreKeepsItsHistoryAndUploadsContinue(String setting) {
+        properties.put("feature.auto.upgrade.enable", "true");
         List<MemoryFileSystem> snapshot = begin(setting);
         List<String> written = new ArrayList<>();
         store.afterPut(written::add);
@@ -75,6 +77,7 @@ class SupersededHistoryTest {
         assertThat(times().stream().map(this::saved))
                 .containsExactly(List.of("old", "first"), List.of("old", "second"));
         assertThat(saved(Superseded.LAST)).containsExactly("old", "second");
+        assertThat(forgottenMs()).isGreaterThanOrEqualTo(times().getLast());
         assertThat(alerts())
                 .filteredOn(alert -> alert.partition().equals("t-0"))
                 .map(DescribeBackupResponse.Alert::supersededMs)
@@ -92,6 +95,7 @@ class SupersededHistoryTest {
     @ParameterizedTest
     @ValueSource(strings = {TIERED, COPIED})
     void aRestartSupersedesNothing(String setting) {
+        properties.put("feature.auto.upgrade.enable", "true");
         begin(setting);
         restart();
         write("new");
@@ -99,6 +103,7 @@ class SupersededHistoryTest {
 
         assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
         assertThat(store.objects().keySet()).noneMatch(key -> key.contains("superseded"));
+        assertThat(forgottenMs()).isZero();
         assertThat(alerts()).isEmpty();
         assertThat(rescue(Superseded.LAST).errorMessage()).contains("no such superseded history");
     }
@@ -403,7 +408,7 @@ class SupersededHistoryTest {
     private List<MemoryFileSystem> begin(Map<String, String> settings) {
         properties.put("remote.storage.backup.interval.ms", "500");
         properties.put("remote.storage.delete.delay.ms", "0");
-        properties.put("feature.auto.upgrade.enable", "false");
+        properties.putIfAbsent("feature.auto.upgrade.enable", "false");
         cluster = new CalmCluster(properties);
         store = cluster.addObjectStore();
         cluster.start(3);
@@ -518,5 +523,10 @@ class SupersededHistoryTest {
                                 broker.id(), request, 0, DescribeBackupResponse.class, DescribeBackupResponse::alerts))
                         .stream())
                 .toList();
+    }
+
+    /** Cuts up to this time name offsets that other records may have now. */
+    private long forgottenMs() {
+        return store.inspect(objects -> UndoList.read(objects, origin)).forgottenMs();
     }
 }

@@ -11,7 +11,6 @@ import io.flotilla.broker.objectstore.backup.PackedCut;
 import io.flotilla.broker.objectstore.backup.PackedOffsets;
 import io.flotilla.broker.objectstore.write.TierSettings;
 import io.flotilla.broker.request.ControllerClient;
-import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -20,14 +19,15 @@ import io.flotilla.wire.message.TakeCutRequest;
 import io.flotilla.wire.message.TakeCutResponse;
 import io.flotilla.wire.message.TakeCutResponse.Mark;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -48,20 +48,27 @@ final class CutAttempt {
 
     private final BackupContext context;
     private final ControllerClient client;
+    private final CutSchedule schedule;
     private final long id;
     private final CutScope scope;
     /** Only those that lead something, because a broker that is down would use up the hold. */
     private final Set<Integer> brokers = new TreeSet<>();
 
     private final List<PackedOffsets> offsets = new ArrayList<>();
+    private final Set<PartitionId> readers = new HashSet<>();
     private final List<SavedCut.Position> positions = new ArrayList<>();
     private final Map<PartitionId, Mark> marks = new HashMap<>();
     /** The broker of each transaction coordinator that holds its commits. */
     private Map<PartitionId, Integer> holders = Map.of();
 
-    CutAttempt(BackupContext context, ControllerClient client, long id) {
+    private Map<PartitionId, Long> activity = Map.of();
+    private int holdMs = CutSchedule.MIN_HOLD_MS;
+    private boolean hasUsedUpHold;
+
+    CutAttempt(BackupContext context, ControllerClient client, CutSchedule schedule, long id) {
         this.context = context;
         this.client = client;
+        this.schedule = schedule;
         this.id = id;
         this.scope = CutScope.of(context);
     }
@@ -70,6 +77,7 @@ final class CutAttempt {
     CompletableFuture<PackedCut> take(LeaderTable leaders) {
         return CompletableFuture.completedFuture(leaders)
                 .thenAccept(this::findBrokers)
+                .thenCompose(nothing -> probe())
                 .thenCompose(nothing -> holdAndMark()
                         .exceptionallyCompose(failure -> ask(CutStep.RELEASE)
                                 .handle((answers, another) -> failure)
@@ -80,6 +88,7 @@ final class CutAttempt {
                             .equals(holders)) {
                         throw new VoidCutException("a transaction coordinator has moved");
                     }
+                    answers.values().forEach(this::addResults);
                 })
                 // A deposed leader would miss a new topic, or the first transactional producer.
                 .thenCompose(nothing -> context.controller().run(machine -> Outcome.read(true)))
@@ -98,25 +107,81 @@ final class CutAttempt {
                 });
     }
 
+    /** Measures the round trips. A broker that does not answer ends the attempt before any commit waits. */
+    private CompletableFuture<Void> probe() {
+        long startMs = elapsedMs();
+        return scope.transactionCoordinators().isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : ask(CutStep.RELEASE).thenAccept(answers -> holdMs = schedule.holdLimitMs(elapsedMs() - startMs));
+    }
+
     private CompletableFuture<Void> holdAndMark() {
-        return (scope.transactionCoordinators().isEmpty()
-                        ? CompletableFuture.<SortedMap<Integer, TakeCutResponse>>completedFuture(new TreeMap<>())
-                        : ask(CutStep.HOLD_COMMITS))
+        if (scope.transactionCoordinators().isEmpty()) {
+            return readAndMark();
+        }
+        long startMs = elapsedMs();
+        return ask(CutStep.HOLD_COMMITS)
                 .thenCompose(answers -> {
                     holders = coordinators(
                             answers, scope.transactionCoordinators(), "has moved, or has a commit without its markers");
-                    return ask(CutStep.READ_OFFSETS);
+                    activity = activityOf(answers.values());
+                    return readAndMark();
                 })
+                .whenComplete((_, _) -> hasUsedUpHold = elapsedMs() - startMs >= holdMs);
+    }
+
+    private CompletableFuture<Void> readAndMark() {
+        long startMs = elapsedMs();
+        return ask(CutStep.READ_OFFSETS)
                 .thenCompose(answers -> {
-                    coordinators(answers, scope.groupCoordinators(), "has no confirmed leader");
-                    answers.values().forEach(answer -> {
-                        offsets.add(pack(answer.offsets()));
-                        answer.coordinators().forEach(this::add);
-                    });
+                    // A broker of release 0.9.0 defers nothing.
+                    answers.values()
+                            .forEach(answer -> answer.coordinators()
+                                    .forEach(
+                                            each -> addReader(each.topicId(), each.partition(), each.highWatermark())));
+                    answers.values().forEach(this::addResults);
                     return ask(CutStep.MARK_LOGS);
                 })
-                .thenAccept(answers ->
-                        answers.values().forEach(answer -> answer.marks().forEach(this::add)));
+                .thenAccept(answers -> {
+                    schedule.worked(elapsedMs() - startMs);
+                    answers.values().forEach(this::addResults);
+                });
+    }
+
+    private long elapsedMs() {
+        return context.tier().elapsedMs();
+    }
+
+    /** The high watermark of each transaction coordinator that these responses list. */
+    static Map<PartitionId, Long> activityOf(Collection<TakeCutResponse> answers) {
+        return answers.stream()
+                .flatMap(answer -> answer.coordinators().stream())
+                .collect(Collectors.toMap(
+                        each -> new PartitionId(each.topicId(), each.partition()),
+                        TakeCutResponse.Coordinator::highWatermark,
+                        Math::max));
+    }
+
+    /** As of the hold; see {@link CutSchedule}. */
+    Map<PartitionId, Long> activity() {
+        return activity;
+    }
+
+    boolean hasUsedUpHold() {
+        return hasUsedUpHold;
+    }
+
+    private void addResults(TakeCutResponse answer) {
+        if (!answer.offsets().isEmpty()) {
+            offsets.add(pack(answer.offsets()));
+        }
+        for (TakeCutResponse.Reading reading : answer.readings()) {
+            addReader(reading.topicId(), reading.partition(), reading.highWatermark());
+            if (reading.offsets().length > 0) {
+                offsets.add(new PackedOffsets(reading.offsets()));
+            }
+        }
+        answer.marks().forEach(this::add);
     }
 
     private static PackedOffsets pack(List<TakeCutResponse.Offset> listed) {
@@ -126,10 +191,14 @@ final class CutAttempt {
         return packer.pack();
     }
 
-    private void add(TakeCutResponse.Coordinator coordinator) {
-        TopicInfo internal = Objects.requireNonNull(context.image().topic(coordinator.topicId()));
-        String folder = OffsetFolders.prefix(context.image().clusterId(), internal, coordinator.partition());
-        positions.add(new SavedCut.Position(folder, coordinator.highWatermark()));
+    private void addReader(UUID topicId, int number, long highWatermark) {
+        PartitionId partition = new PartitionId(topicId, number);
+        if (!readers.add(partition)) {
+            throw new VoidCutException(scope.name(partition) + " has changed its leader");
+        }
+        TopicInfo internal = Objects.requireNonNull(context.image().topic(topicId));
+        String folder = OffsetFolders.prefix(context.image().clusterId(), internal, number);
+        positions.add(new SavedCut.Position(folder, highWatermark));
     }
 
     private void add(Mark mark) {
@@ -158,6 +227,11 @@ final class CutAttempt {
     }
 
     private PackedCut toSaved() {
+        for (PartitionId coordinator : scope.groupCoordinators()) {
+            if (!readers.contains(coordinator)) {
+                throw new VoidCutException(scope.name(coordinator) + " has no confirmed leader");
+            }
+        }
         // A restore takes a partition that the cut does not list for one that was created after it.
         CutScope now = CutScope.of(context);
         if (!now.logs().equals(scope.logs())
@@ -206,15 +280,15 @@ final class CutAttempt {
     /** Tells all brokers that a restore now takes this cut. Never fails. */
     CompletableFuture<?> announce() {
         return client.askAll(
-                context.image().brokers().keySet(),
-                ApiKey.TAKE_CUT,
-                new TakeCutRequest(id, CutStep.SAVED.code),
-                TransactionCoordinators.MAX_HOLD_MS);
+                context.image().brokers().keySet(), ApiKey.TAKE_CUT, request(CutStep.SAVED), CutSchedule.MIN_HOLD_MS);
+    }
+
+    private TakeCutRequest request(CutStep step) {
+        return new TakeCutRequest(id, step.code, holdMs, /* defers= */ true);
     }
 
     private CompletableFuture<SortedMap<Integer, TakeCutResponse>> ask(CutStep step) {
-        return client.<TakeCutResponse>askAll(
-                        brokers, ApiKey.TAKE_CUT, new TakeCutRequest(id, step.code), ControllerClient.TIMEOUT_MS)
+        return client.<TakeCutResponse>askAll(brokers, ApiKey.TAKE_CUT, request(step), ControllerClient.TIMEOUT_MS)
                 .thenApplyAsync(
                         answers -> {
                             brokers.forEach(broker -> check(broker, answers.get(broker)));

@@ -15,8 +15,11 @@ import io.flotilla.broker.objectstore.backup.PackedCut;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.SavedCut;
 import io.flotilla.wire.message.SavedTopic;
+import io.flotilla.wire.message.TakeCutRequest;
+import io.flotilla.wire.message.TakeCutResponse;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -31,8 +34,10 @@ import org.slf4j.LoggerFactory;
 /** Has the metadata leader take one cut at a time, and save it once the store has its records. Runs on the metadata loop. */
 final class CutBackups {
     private static final Logger LOG = LoggerFactory.getLogger(CutBackups.class);
-    /** A failed attempt may have held commits for long, so the next one waits for this part of the interval. */
-    private static final int RETRIES_PER_INTERVAL = 4;
+    /** How long a stop waits for its cut. Docker kills a process 10 s after it has asked it to stop. */
+    private static final long LAST_CUT_MS = 5_000;
+    /** The time between two polls while a stop waits. */
+    private static final long HURRY_MS = 50;
 
     /** A cut that waits for its uploads. {@code image} is the metadata after it, and {@code revision} its revision. */
     private record Pending(CutAttempt attempt, PackedCut cut, MetadataImage image, Revision revision) {}
@@ -43,10 +48,17 @@ final class CutBackups {
     private final StateTakeover takeover;
     private final LongPredicate isMetadataSaved;
     private final CutExpiry expiry;
+    private final CutSchedule schedule;
 
     private @Nullable Pending pending;
-    /** In monotonic time. */
-    private long nextMs = Long.MIN_VALUE;
+    /** Null between attempts. */
+    private @Nullable CutAttempt attempt;
+
+    private CompletableFuture<Void> polling = completedFuture(null);
+    /** Completes when the next attempt ends. Null unless a broker waits for that to stop. */
+    private @Nullable CompletableFuture<Void> nextRequested;
+    /** The same for the attempt under way. */
+    private CompletableFuture<Void> requested = completedFuture(null);
 
     private @Nullable String obstacle;
 
@@ -63,6 +75,7 @@ final class CutBackups {
         this.takeover = takeover;
         this.isMetadataSaved = isMetadataSaved;
         this.expiry = new CutExpiry(context);
+        this.schedule = new CutSchedule(context.tier().settings().cutIntervalMs());
     }
 
     /** What has kept this metadata leader from saving a newer cut, in words for the operator. */
@@ -75,9 +88,50 @@ final class CutBackups {
         return expiry.oldestMs();
     }
 
-    /** Takes, saves or deletes cuts if that is due. Calls must not overlap. */
+    /** Takes, saves or deletes cuts if that is due. */
     CompletableFuture<Void> poll() {
-        return advance().thenComposeAsync(nothing -> expiry.poll(), context.loop());
+        if (polling.isDone()) {
+            polling = advance().thenComposeAsync(nothing -> expiry.poll(), context.loop());
+        }
+        return polling;
+    }
+
+    /** Asks the metadata leader for a cut, because a restore would give up the transactions since the last one. Never fails. */
+    CompletableFuture<?> requestLast() {
+        if (!CutScope.isNeeded(context)
+                || !context.tier().allows(FormatGate.CUT_HISTORY)
+                || context.tier().store().problem() != null) {
+            return completedFuture(null);
+        }
+        return Futures.orElse(
+                client.ask(ApiKey.TAKE_CUT, request(CutStep.REQUEST)).thenApply(response -> true),
+                false,
+                context.loop(),
+                LAST_CUT_MS);
+    }
+
+    private static TakeCutRequest request(CutStep step) {
+        return TakeCutRequest.builder().step(step.code).build();
+    }
+
+    /** Answers {@link #requestLast}. Completes once an attempt that began after the call has ended, or the time is over. */
+    CompletableFuture<Void> takeSoon() {
+        if (nextRequested == null || nextRequested.isDone()) {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            nextRequested = ended;
+            context.loop().schedule(() -> ended.complete(null), LAST_CUT_MS);
+            hurry(ended);
+            return ended;
+        }
+        return nextRequested;
+    }
+
+    private void hurry(CompletableFuture<Void> ended) {
+        if (!ended.isDone()) {
+            // The periodic poll reports failures.
+            var _ = poll();
+            context.loop().schedule(() -> hurry(ended), HURRY_MS);
+        }
     }
 
     private CompletableFuture<Void> advance() {
@@ -88,27 +142,53 @@ final class CutBackups {
                 || !(CutScope.isNeeded(context) || CutScope.isKept(context))) {
             pending = null;
             obstacle = null;
+            acceptRequests();
+            requested.complete(null);
             return completedFuture(null);
         }
+        long nowMs = context.tier().elapsedMs();
         CompletableFuture<Void> done;
         if (pending != null && pending.revision().term() == revision.term()) {
             done = saveOnceUploaded(pending);
-        } else if (context.tier().elapsedMs() >= nextMs) {
+        } else if (schedule.isDue(nowMs) || (nextRequested != null && !nextRequested.isDone())) {
             done = take(revision.term());
         } else {
-            return completedFuture(null);
+            return schedule.watches(nowMs) ? watch() : completedFuture(null);
         }
         return done.exceptionallyAsync(this::abandon, context.loop());
     }
 
+    private void acceptRequests() {
+        requested.complete(null);
+        requested = Objects.requireNonNullElse(nextRequested, requested);
+        nextRequested = null;
+    }
+
+    private CompletableFuture<Void> watch() {
+        if (!context.tier().hasTransactions() || !context.tier().allows(FormatGate.CUT_HISTORY)) {
+            return completedFuture(null);
+        }
+        return client.<TakeCutResponse>askAll(
+                        context.image().brokers().keySet(),
+                        ApiKey.TAKE_CUT,
+                        request(CutStep.WATCH),
+                        CutSchedule.MIN_HOLD_MS)
+                .thenAcceptAsync(
+                        answers ->
+                                schedule.watched(context.tier().elapsedMs(), CutAttempt.activityOf(answers.values())),
+                        context.loop());
+    }
+
     private CompletableFuture<Void> take(int term) {
         pending = null;
-        nextMs = context.tier().elapsedMs() + context.tier().settings().cutIntervalMs();
+        acceptRequests();
+        schedule.begun(context.tier().elapsedMs());
         long id = context.tier().environment().random().newGenerator().nextLong(1, Long.MAX_VALUE);
-        CutAttempt attempt = new CutAttempt(context, client, id);
-        return attempt.take(leaders)
+        CutAttempt begun = new CutAttempt(context, client, schedule, id);
+        attempt = begun;
+        return begun.take(leaders)
                 .thenAccept(cut -> pending = new Pending(
-                        attempt,
+                        begun,
                         cut,
                         context.image(),
                         context.tier().revision(term, context.image().offset())));
@@ -130,6 +210,9 @@ final class CutBackups {
                 .thenCompose(saved -> {
                     pending = null;
                     obstacle = null;
+                    attempt = null;
+                    schedule.saved(next.attempt().activity());
+                    requested.complete(null);
                     return next.attempt().announce();
                 })
                 .thenRun(() -> {});
@@ -179,7 +262,9 @@ final class CutBackups {
     private @Nullable Void abandon(Throwable failure) {
         pending = null;
         obstacle = String.valueOf(Futures.cause(failure).getMessage());
-        nextMs = context.tier().elapsedMs() + context.tier().settings().cutIntervalMs() / RETRIES_PER_INTERVAL;
+        schedule.failed(context.tier().elapsedMs(), attempt != null && attempt.hasUsedUpHold());
+        attempt = null;
+        requested.complete(null);
         LOG.debug("A cut is void, and the next one follows: {}", obstacle);
         return null;
     }

@@ -4,9 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.PackedOffsets;
+import io.flotilla.broker.objectstore.cluster.GroupOffsets.Reading;
 import io.flotilla.broker.objectstore.write.CutUpload;
 import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.replica.ReplicaView;
@@ -15,12 +16,14 @@ import io.flotilla.wire.message.TakeCutRequest;
 import io.flotilla.wire.message.TakeCutResponse;
 import io.flotilla.wire.message.TakeCutResponse.Coordinator;
 import io.flotilla.wire.message.TakeCutResponse.Offset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,10 @@ public final class CutParticipant {
         /** In monotonic time. */
         final long takenMs;
 
-        List<Offset> offsets = List.of();
+        /** Until the leaders are confirmed. */
+        List<Reading> unconfirmed = List.of();
+
+        List<PackedOffsets> offsets = List.of();
         List<CutUpload> uploads = List.of();
         boolean isMarked;
 
@@ -82,58 +88,65 @@ public final class CutParticipant {
     private CompletableFuture<TakeCutResponse> run(TakeCutRequest request) {
         long id = request.cutId();
         CutStep step = CutStep.of(request.step()).orElseThrow();
-        if (latest.cutId != id) {
-
+        if (latest.cutId != id && step != CutStep.WATCH) {
             latest = new Part(id, context.tier().elapsedMs());
         }
         Part part = latest;
         TakeCutResponse.Builder response = TakeCutResponse.builder();
-        CompletableFuture<TakeCutResponse.Builder> done = switch (step) {
+        CompletableFuture<?> done = switch (step) {
             case HOLD_COMMITS ->
-                transactions.holdCommits(id).thenApply(held -> response.coordinators(coordinators(held)));
-            case READ_OFFSETS -> readOffsets(part, response);
-            case MARK_LOGS -> mark(part).thenApply(response::marks);
-            case RELEASE ->
-                transactions.releaseCommits(id).thenApply(held -> response.coordinators(coordinators(held)));
+                askCoordinators(each -> transactions.holdCommits(each, id, request.holdMs()), response);
+            case READ_OFFSETS -> {
+                part.unconfirmed = read();
+                yield request.defers()
+                        ? Futures.gather(part.unconfirmed, Reading::read)
+                        : confirmOffsets(part).thenAccept(readings -> list(readings, response));
+            }
+            case MARK_LOGS ->
+                request.defers()
+                        ? mark(part)
+                        : mark(part).thenCompose(nothing -> confirmMarks(part)).thenAccept(response::marks);
+            case RELEASE -> {
+                var released = askCoordinators(each -> transactions.releaseCommits(each, id), response);
+                yield request.defers()
+                        ? CompletableFuture.allOf(
+                                released,
+                                confirmOffsets(part).thenAccept(response::readings),
+                                confirmMarks(part).thenAccept(response::marks))
+                        : released;
+            }
             case POLL_UPLOADS -> completedFuture(describeUploads(part, response));
             case SAVED -> {
                 saved = part;
                 yield completedFuture(response);
             }
+            case WATCH -> askCoordinators(each -> completedFuture(true), response);
+            case REQUEST -> throw new IllegalArgumentException("only the metadata leader takes cuts");
         };
-        return done.thenApply(TakeCutResponse.Builder::build);
+        return done.thenApply(nothing -> response.build());
     }
 
-    private List<Coordinator> coordinators(List<Integer> numbers) {
-        TopicInfo topic = context.image().topic(TransactionCoordinators.TOPIC);
-        return topic == null
-                ? List.of()
-                : numbers.stream()
-                        .map(number -> new Coordinator(topic.id(), number, -1))
-                        .toList();
-    }
-
-    private CompletableFuture<TakeCutResponse.Builder> readOffsets(Part part, TakeCutResponse.Builder response) {
-        List<PartitionId> led = ledGroupCoordinators();
-        return read(led)
-                .thenApplyAsync(
-                        offsets -> {
-                            part.offsets = offsets;
-                            return response.offsets(offsets)
-                                    .coordinators(led.stream()
-                                            .map(id -> new Coordinator(
-                                                    id.topicId(),
-                                                    id.partition(),
-                                                    Objects.requireNonNull(
-                                                                    replicas.get(id), "a group coordinator has moved")
-                                                            .highWatermark()))
-                                            .toList());
+    /** Lists the transaction coordinators here that answer true. */
+    private CompletableFuture<?> askCoordinators(
+            Function<PartitionId, CompletableFuture<Boolean>> question, TakeCutResponse.Builder response) {
+        List<PartitionId> led = led(CutScope.transactionCoordinators(context.image()));
+        return Futures.gather(led, question)
+                .thenAcceptAsync(
+                        answers -> {
+                            List<Coordinator> found = new ArrayList<>();
+                            for (int i = 0; i < led.size(); i++) {
+                                PartitionId id = led.get(i);
+                                if (answers.get(i)) {
+                                    found.add(new Coordinator(id.topicId(), id.partition(), highWatermark(id)));
+                                }
+                            }
+                            response.coordinators(found);
                         },
                         context.loop());
     }
 
-    private List<PartitionId> ledGroupCoordinators() {
-        return CutScope.partitions(GroupOffsets.topics(context.image())).stream()
+    private List<PartitionId> led(List<PartitionId> coordinators) {
+        return coordinators.stream()
                 .filter(id -> {
                     ReplicaView replica = replicas.get(id);
                     return replica != null && replica.isLeading();
@@ -141,38 +154,83 @@ public final class CutParticipant {
                 .toList();
     }
 
-    private CompletableFuture<List<Offset>> read(List<PartitionId> coordinators) {
-        MetadataImage image = context.image();
-        Map<String, UUID> topics =
-                CutScope.of(context).covered().stream().collect(Collectors.toMap(TopicInfo::name, TopicInfo::id));
-        return Futures.gather(coordinators, id -> {
-                    TopicInfo internal = Objects.requireNonNull(image.topic(id.topicId()));
-                    boolean shared = GroupOffsets.isShared(internal);
-                    return groups.read(internal, id, topics)
-                            .thenApply(positions -> positions.offsets().stream()
-                                    .map(each -> new Offset(
-                                            each.group(),
-                                            each.topicId(),
-                                            each.partition(),
-                                            each.offset(),
-                                            each.metadata(),
-                                            shared))
-                                    .toList());
-                })
-                .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
+    private long highWatermark(PartitionId coordinator) {
+        return Objects.requireNonNull(replicas.get(coordinator), "a coordinator has moved")
+                .highWatermark();
     }
 
-    private CompletableFuture<List<TakeCutResponse.Mark>> mark(Part part) {
-        Set<UUID> topics = coveredTopics();
-        return Objects.requireNonNull(partitions.get(), "a broker is starting")
-                .markForCut(topics::contains)
+    private List<Reading> read() {
+        CutScope scope = CutScope.of(context);
+        Map<String, UUID> topics = scope.covered().stream().collect(Collectors.toMap(TopicInfo::name, TopicInfo::id));
+        return led(scope.groupCoordinators()).stream()
+                .map(id ->
+                        groups.readForCut(Objects.requireNonNull(scope.image().topic(id.topicId())), id, topics))
+                .toList();
+    }
+
+    private CompletableFuture<List<TakeCutResponse.Reading>> confirmOffsets(Part part) {
+        List<Reading> readings = part.unconfirmed;
+        part.unconfirmed = List.of();
+        return Futures.gather(readings, Reading::confirmed)
                 .thenApplyAsync(
+                        offsets -> {
+                            part.offsets = offsets;
+                            List<TakeCutResponse.Reading> confirmed = new ArrayList<>();
+                            for (int i = 0; i < readings.size(); i++) {
+                                PartitionId id = readings.get(i).coordinator();
+                                confirmed.add(new TakeCutResponse.Reading(
+                                        id.topicId(),
+                                        id.partition(),
+                                        highWatermark(id),
+                                        offsets.get(i).bytes()));
+                            }
+                            return confirmed;
+                        },
+                        context.loop());
+    }
+
+    /** For a metadata leader of release 0.9.0, during a rolling upgrade. */
+    private static void list(List<TakeCutResponse.Reading> readings, TakeCutResponse.Builder response) {
+        List<Offset> offsets = new ArrayList<>();
+        for (TakeCutResponse.Reading reading : readings) {
+            new PackedOffsets(reading.offsets())
+                    .forEach((group, topicId, partition, offset, metadata, shared) ->
+                            offsets.add(new Offset(group, topicId, partition, offset, metadata, shared)));
+        }
+        response.offsets(offsets)
+                .coordinators(readings.stream()
+                        .map(each -> new Coordinator(each.topicId(), each.partition(), each.highWatermark()))
+                        .toList());
+    }
+
+    private CompletableFuture<Void> mark(Part part) {
+        Set<UUID> topics = coveredTopics();
+        return startedPartitions()
+                .markForCut(topics::contains)
+                .thenAcceptAsync(
                         uploads -> {
                             part.uploads = uploads;
                             part.isMarked = true;
+                        },
+                        context.loop());
+    }
+
+    private CompletableFuture<List<TakeCutResponse.Mark>> confirmMarks(Part part) {
+        if (part.uploads.isEmpty()) {
+            return completedFuture(List.of());
+        }
+        return startedPartitions()
+                .confirmMarks(part.uploads)
+                .thenApplyAsync(
+                        uploads -> {
+                            part.uploads = uploads;
                             return uploads.stream().map(CutUpload::mark).toList();
                         },
                         context.loop());
+    }
+
+    private TieredPartitions startedPartitions() {
+        return Objects.requireNonNull(partitions.get(), "a broker is starting");
     }
 
     private Set<UUID> coveredTopics() {
@@ -220,7 +278,8 @@ public final class CutParticipant {
         Set<UUID> topics = coveredTopics();
         return led.areUnchangedSince(part.uploads, topics::contains)
                 .thenCombine(
-                        read(ledGroupCoordinators()), (unchanged, offsets) -> unchanged && offsets.equals(part.offsets))
+                        Futures.gather(read(), Reading::confirmed),
+                        (unchanged, offsets) -> unchanged && offsets.equals(part.offsets))
                 .exceptionally(failure -> false);
     }
 }

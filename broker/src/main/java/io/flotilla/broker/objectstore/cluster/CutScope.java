@@ -61,6 +61,10 @@ record CutScope(MetadataImage image, List<TopicInfo> covered) {
     }
 
     List<PartitionId> transactionCoordinators() {
+        return transactionCoordinators(image);
+    }
+
+    static List<PartitionId> transactionCoordinators(MetadataImage image) {
         return partitions(
                 Stream.ofNullable(image.topic(TransactionCoordinators.TOPIC)).toList());
     }

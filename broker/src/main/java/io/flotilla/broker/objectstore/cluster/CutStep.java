@@ -9,14 +9,21 @@ enum CutStep {
     HOLD_COMMITS(0),
     /** Precedes the marks, so that these include the output of every group that commits without a transaction. */
     READ_OFFSETS(1),
-    /** Leaders note where their logs stand, and begin to upload them. */
+    /** Leaders note where their logs stand. */
     MARK_LOGS(2),
-    /** Commits go on. Each coordinator confirms that it has led and held them throughout. */
+    /**
+     * Commits go on. Each coordinator confirms that it has led and held them throughout. Leaders confirm their offsets and marks, send
+     * them, and begin to upload. Before a hold, this step measures the round trips.
+     */
     RELEASE(3),
     /** Repeats until the store has the marked logs. */
     POLL_UPLOADS(4),
     /** Tells brokers which cut a restore would take. */
-    SAVED(5);
+    SAVED(5),
+    /** Between cuts, tells whether commits have paused. */
+    WATCH(6),
+    /** A broker that is about to stop asks the metadata leader for a cut. The response follows once that is saved or void. */
+    REQUEST(7);
 
     final byte code;
 

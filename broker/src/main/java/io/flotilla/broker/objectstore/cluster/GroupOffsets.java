@@ -4,13 +4,12 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.ListedGroup;
-import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.PackedOffsets;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareStateMachine;
-import io.flotilla.wire.message.SavedOffsets.Offset;
 import io.flotilla.wire.message.SavedOffsets.Start;
 import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayList;
@@ -22,7 +21,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the progress of all types of groups from this broker's coordinators. Thread-safe. */
 public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
@@ -40,7 +42,7 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
     }
 
     /** One coordinator's groups at one moment. Only a group coordinator has starts, but it has those of share groups too. */
-    record Positions(List<Offset> offsets, List<Start> starts) {}
+    record Positions(Map<String, GroupProgress> offsets, List<Start> starts) {}
 
     /** The positions of one coordinator in these topics. Completes on any thread. */
     CompletableFuture<Positions> read(TopicInfo internal, PartitionId coordinator, Map<String, UUID> topics) {
@@ -48,10 +50,64 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
                 ? shares.read(
                         coordinator,
                         machine -> Outcome.read(
-                                new Positions(startOffsets(machine, new HashSet<>(topics.values())), List.of())))
+                                new Positions(byGroup(visitor -> visit(machine, topics, visitor)), List.of())))
                 : groups.read(
                         coordinator,
-                        machine -> Outcome.read(new Positions(committed(machine, topics), starts(machine, topics))));
+                        machine -> Outcome.read(new Positions(
+                                byGroup(visitor -> visit(machine, topics, visitor)), starts(machine, topics))));
+    }
+
+    /**
+     * The offsets of one coordinator at a cut.
+     *
+     * @param read completes once the coordinator has read them, or {@code confirmed} has failed
+     * @param confirmed completes once they are committed, and a majority has confirmed the coordinator
+     */
+    record Reading(PartitionId coordinator, CompletableFuture<Void> read, CompletableFuture<PackedOffsets> confirmed) {}
+
+    /** Reads the offsets of one coordinator in these topics. The futures complete on any thread. */
+    Reading readForCut(TopicInfo internal, PartitionId coordinator, Map<String, UUID> topics) {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        Function<Consumer<PackedOffsets.Visitor>, Outcome<PackedOffsets>> pack = source -> {
+            PackedOffsets.Packer packer = new PackedOffsets.Packer();
+            source.accept(packer);
+            read.complete(null);
+            return Outcome.read(packer.pack());
+        };
+        CompletableFuture<PackedOffsets> confirmed = isShared(internal)
+                ? shares.submitConfirmed(coordinator, machine -> pack.apply(visitor -> visit(machine, topics, visitor)))
+                : groups.submitConfirmed(
+                        coordinator, machine -> pack.apply(visitor -> visit(machine, topics, visitor)));
+        return new Reading(coordinator, read, confirmed.whenComplete((_, _) -> read.complete(null)));
+    }
+
+    /** The source must visit one group after another. */
+    private static Map<String, GroupProgress> byGroup(Consumer<PackedOffsets.Visitor> source) {
+        class Splitter implements PackedOffsets.Visitor {
+            final Map<String, GroupProgress> all = new LinkedHashMap<>();
+            PackedOffsets.@Nullable Packer packer;
+            String current = "";
+
+            @Override
+            public void visit(String group, UUID topicId, int partition, long offset, String metadata, boolean shared) {
+                if (packer == null || !group.equals(current)) {
+                    endGroup();
+                    packer = new PackedOffsets.Packer();
+                    current = group;
+                }
+                packer.visit("", topicId, partition, offset, metadata, false);
+            }
+
+            void endGroup() {
+                if (packer != null) {
+                    all.put(current, new GroupProgress(packer.pack()));
+                }
+            }
+        }
+        Splitter splitter = new Splitter();
+        source.accept(splitter);
+        splitter.endGroup();
+        return splitter.all;
     }
 
     /** Lists equal starts once, so their size does not grow with the product of groups and partitions. */
@@ -75,35 +131,34 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
         return all;
     }
 
-    private static List<Offset> startOffsets(ShareStateMachine machine, Set<UUID> topics) {
-        List<Offset> all = new ArrayList<>();
+    private static void visit(ShareStateMachine machine, Map<String, UUID> topics, PackedOffsets.Visitor visitor) {
+        Set<UUID> topicIds = new HashSet<>(topics.values());
         machine.startOffsets().forEach((key, start) -> {
             PartitionId partition = key.partition();
-            if (topics.contains(partition.topicId())) {
-                all.add(new Offset(key.groupId(), partition.topicId(), partition.partition(), start, "", 0, ""));
+            if (topicIds.contains(partition.topicId())) {
+                visitor.visit(key.groupId(), partition.topicId(), partition.partition(), start, "", true);
             }
         });
-        return all;
     }
 
-    private static List<Offset> committed(GroupMachine machine, Map<String, UUID> topics) {
-        List<Offset> all = new ArrayList<>();
+    private static void visit(GroupMachine machine, Map<String, UUID> topics, PackedOffsets.Visitor visitor) {
         for (ListedGroup group : machine.list().response()) {
             machine.committed(group.groupId(), false).forEach((topic, offsets) -> {
                 UUID topicId = topics.get(topic);
                 if (topicId != null) {
-                    add(group.groupId(), topicId, offsets, all);
+                    offsets.forEach((partition, committed) -> {
+                        if (committed.offset() >= 0 && committed.isFor(topicId)) {
+                            visitor.visit(
+                                    group.groupId(),
+                                    topicId,
+                                    partition,
+                                    committed.offset(),
+                                    committed.metadata(),
+                                    false);
+                        }
+                    });
                 }
             });
         }
-        return all;
-    }
-
-    private static void add(String group, UUID topicId, Map<Integer, CommittedOffset> offsets, List<Offset> all) {
-        offsets.forEach((partition, committed) -> {
-            if (committed.offset() >= 0 && committed.isFor(topicId)) {
-                all.add(new Offset(group, topicId, partition, committed.offset(), committed.metadata(), 0, ""));
-            }
-        });
     }
 }

@@ -13,9 +13,11 @@ import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.broker.objectstore.cluster.GroupOffsets.Positions;
 import io.flotilla.broker.objectstore.cluster.StateAudit.SavedFolder;
+import io.flotilla.broker.objectstore.generation.Slots;
+import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ControllerClient;
-import io.flotilla.broker.resume.SafeOffsets;
+import io.flotilla.broker.resume.SafeProgress;
 import io.flotilla.broker.resume.UnsavedRecords;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedOffsets;
@@ -23,8 +25,10 @@ import io.flotilla.wire.message.SavedOffsets.Offset;
 import io.flotilla.wire.message.SavedOffsets.Start;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -39,16 +43,28 @@ final class OffsetBackups {
     /** A coordinator at one moment. Its offsets in these topics stay the same while all of this does. */
     private record Coordinator(TopicInfo internal, PartitionId id, Revision revision, Map<String, UUID> topics) {}
 
-    /** {@code positions} is null while a save is under way or has failed: it may have taken effect. */
-    private record Saved(Coordinator coordinator, @Nullable Positions positions, SafeOffsets safe, long nextMs) {
-        boolean isFinalFor(Coordinator now) {
-            return coordinator.equals(now)
-                    && positions != null
-                    && positions.offsets().stream().allMatch(offset -> offset.rewind() == 0);
+    /** What a save holds: the newest positions, and by group the safe offsets, to which a restore without a cut rewinds. */
+    private record Content(Positions newest, Map<String, GroupProgress> safe) {
+        boolean hasRewinds() {
+            return !safe.equals(newest.offsets());
         }
     }
 
-    private record Reading(Coordinator coordinator, Positions positions, SafeOffsets safe) {}
+    /** {@code content} is null while a save is under way or has failed: it may have taken effect. */
+    private record Saved(
+            Coordinator coordinator, @Nullable Content content, SafeProgress<String, GroupProgress> safe, long nextMs) {
+        boolean isFinalFor(Coordinator now) {
+            return coordinator.equals(now) && content != null && !content.hasRewinds();
+        }
+    }
+
+    private record Reading(Coordinator coordinator, Positions positions, SafeProgress<String, GroupProgress> safe) {}
+
+    /** Unpacked and encoded, these many packed bytes take about a megabyte. */
+    private static final int LARGE_BYTES = 50_000;
+
+    /** Only one large coordinator at a time has its offsets unpacked. */
+    private final Slots largeCalls = new Slots(1);
 
     private final BackupContext context;
     private final Replicas replicas;
@@ -90,9 +106,11 @@ final class OffsetBackups {
             changedMs.putIfAbsent(coordinator.id(), now);
             Saved last = saved.get(coordinator.id());
             if (last == null || now >= last.nextMs()) {
-                readings.add(safeOffsets(coordinator)
-                        .thenCompose(safe ->
-                                read(coordinator).thenApply(positions -> new Reading(coordinator, positions, safe))));
+                readings.add(read(coordinator)
+                        .thenComposeAsync(
+                                positions -> safeOffsets(coordinator, positions)
+                                        .thenApply(safe -> new Reading(coordinator, sharing(last, positions), safe)),
+                                context.loop()));
             }
         }
         if (readings.isEmpty()) {
@@ -116,7 +134,7 @@ final class OffsetBackups {
     /** What this broker's coordinators have saved. */
     Stream<SavedFolder> folders() {
         return saved.values().stream()
-                .filter(last -> last.positions() != null)
+                .filter(last -> last.content() != null)
                 .map(Saved::coordinator)
                 .map(coordinator -> new SavedFolder(
                         prefix(coordinator), () -> revisionIfSaved(coordinator.id()), () -> forget(coordinator.id())));
@@ -124,7 +142,7 @@ final class OffsetBackups {
 
     private Optional<Revision> revisionIfSaved(PartitionId id) {
         return Optional.ofNullable(saved.get(id))
-                .filter(last -> last.positions() != null)
+                .filter(last -> last.content() != null)
                 .map(last -> last.coordinator().revision());
     }
 
@@ -132,16 +150,40 @@ final class OffsetBackups {
         saved.computeIfPresent(id, (same, last) -> new Saved(last.coordinator(), null, last.safe(), Long.MIN_VALUE));
     }
 
-    private CompletableFuture<SafeOffsets> safeOffsets(Coordinator coordinator) {
+    /** Several states wait to become safe, and most groups are the same in all. */
+    private static Positions sharing(@Nullable Saved last, Positions now) {
+        if (last == null || last.content() == null) {
+            return now;
+        }
+        Map<String, GroupProgress> before = last.content().newest().offsets();
+        Map<String, GroupProgress> shared = new LinkedHashMap<>(now.offsets());
+        shared.replaceAll((group, progress) -> progress.equals(before.get(group)) ? before.get(group) : progress);
+        return new Positions(shared, now.starts());
+    }
+
+    private CompletableFuture<SafeProgress<String, GroupProgress>> safeOffsets(
+            Coordinator coordinator, Positions positions) {
         Saved last = saved.get(coordinator.id());
+        String prefix = prefix(coordinator);
         return last != null
+                        && last.coordinator().revision().term()
+                                == coordinator.revision().term()
                 ? completedFuture(last.safe())
                 : takeover.ensure(
-                                prefix(coordinator),
-                                coordinator.id(),
-                                coordinator.revision().term())
-                        .thenCompose(nothing -> context.call(store ->
-                                new SafeOffsets(OffsetFolders.read(store, context.writer(), prefix(coordinator)))));
+                                prefix, coordinator.id(), coordinator.revision().term())
+                        .thenCompose(nothing -> call(
+                                positions,
+                                store -> new SafeProgress<>(
+                                        GroupProgress.rewound(OffsetFolders.read(store, context.writer(), prefix)),
+                                        GroupProgress.NOTHING)));
+    }
+
+    /** Runs a call that unpacks about as many offsets as these. */
+    private <T> CompletableFuture<T> call(Positions positions, StoreCalls.Call<T> call) {
+        long bytes = positions.offsets().values().stream()
+                .mapToLong(progress -> progress.offsets().bytes().length)
+                .sum();
+        return bytes < LARGE_BYTES ? context.call(call) : largeCalls.run(context.loop(), () -> context.call(call));
     }
 
     private String prefix(Coordinator coordinator) {
@@ -163,7 +205,8 @@ final class OffsetBackups {
                         changed(),
                         coordinator -> read(coordinator)
                                 .handleAsync(
-                                        (positions, failure) -> failure == null && isSaved(coordinator, positions),
+                                        (positions, failure) -> failure == null
+                                                && isSaved(coordinator, new Content(positions, positions.offsets())),
                                         context.loop()))
                 .thenApply(each -> !each.contains(false));
     }
@@ -208,30 +251,29 @@ final class OffsetBackups {
         return groups.read(coordinator.internal(), coordinator.id(), coordinator.topics());
     }
 
-    private boolean isSaved(Coordinator coordinator, Positions positions) {
+    private boolean isSaved(Coordinator coordinator, Content content) {
         Saved last = saved.get(coordinator.id());
-        return last != null && positions.equals(last.positions());
+        return last != null && content.equals(last.content());
     }
 
     private CompletableFuture<Void> save(Reading reading, UnsavedRecords unsaved) {
         Coordinator coordinator = reading.coordinator();
-        Positions positions = new Positions(
-                reading.safe().advance(reading.positions().offsets(), unsaved),
-                reading.positions().starts());
+        Content content = new Content(
+                reading.positions(), reading.safe().advance(reading.positions().offsets(), unsaved));
         // Coordinators become due together, so that they share a survey.
         long intervalMs = context.tier().settings().backupIntervalMs();
         long nextMs = (Math.floorDiv(context.tier().elapsedMs(), intervalMs) + 1) * intervalMs;
         CompletableFuture<?> stored =
-                isSaved(coordinator, positions) ? completedFuture(positions) : store(coordinator, positions);
+                isSaved(coordinator, content) ? completedFuture(content) : store(coordinator, content);
         saved.put(coordinator.id(), new Saved(coordinator, null, reading.safe(), nextMs));
         return stored.thenRun(() -> {
-            saved.put(coordinator.id(), new Saved(coordinator, positions, reading.safe(), nextMs));
+            saved.put(coordinator.id(), new Saved(coordinator, content, reading.safe(), nextMs));
             changedMs.remove(coordinator.id());
         });
     }
 
     /** Coordinators forget a deleted topic at once, so its offsets are carried over from the last save while the topic is kept. */
-    private CompletableFuture<?> store(Coordinator coordinator, Positions positions) {
+    private CompletableFuture<?> store(Coordinator coordinator, Content content) {
         // Taken after the read, so that it has every deletion that the coordinator knew.
         MetadataImage image = context.image();
         String prefix = prefix(coordinator);
@@ -239,8 +281,15 @@ final class OffsetBackups {
         long position = image.features().allows(FormatGate.TRANSACTION_CUTS)
                 ? coordinator.revision().position()
                 : 0;
-        return context.call(store -> {
-            List<Offset> offsets = new ArrayList<>(positions.offsets());
+        Positions positions = content.newest();
+        return call(positions, store -> {
+            List<Offset> offsets = new ArrayList<>();
+            positions
+                    .offsets()
+                    .forEach((group, progress) -> progress.addTo(
+                            offsets,
+                            group,
+                            Objects.requireNonNull(content.safe().get(group))));
             List<Start> starts = new ArrayList<>(positions.starts());
             if (image.remoteDeletions().stream().anyMatch(image::isKept)) {
                 SavedOffsets last = OffsetFolders.readSaved(store, context.writer(), prefix);
@@ -253,7 +302,7 @@ final class OffsetBackups {
                     prefix,
                     coordinator.revision(),
                     new SavedOffsets(offsets, nowMs, true, true, position, starts));
-            return offsets;
+            return prefix;
         });
     }
 

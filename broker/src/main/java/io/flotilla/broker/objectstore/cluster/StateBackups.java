@@ -20,6 +20,8 @@ import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.log.remote.store.ClusterStore;
+import io.flotilla.wire.message.TakeCutRequest;
+import io.flotilla.wire.message.TakeCutResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,6 +137,20 @@ public final class StateBackups {
     /** Call once the metadata is loaded. */
     public void start() {
         tasks.forEach(task -> task.start(0));
+    }
+
+    /** Has the cluster save a last cut before this broker stops. Call it on the metadata loop. Takes a few seconds at most, and never fails. */
+    public CompletableFuture<?> prepareStop() {
+        return cuts.requestLast();
+    }
+
+    /** Answers a step of a cut. Never fails. */
+    public CompletableFuture<TakeCutResponse> handle(TakeCutRequest request) {
+        return request.step() == CutStep.REQUEST.code
+                ? context.loop()
+                        .call(cuts::takeSoon)
+                        .thenApply(ended -> TakeCutResponse.builder().build())
+                : participant.handle(request);
     }
 
     public void stop() {

@@ -63,7 +63,6 @@ public final class RestoreComponent implements Component {
     private final MetadataLeader controller;
     private final RemoteCalls store;
     private final StoreJobs jobs;
-    private final @Nullable CutParticipant cuts;
     private final @Nullable StateBackups state;
     private final RecentOffsets offsets;
     private final PeriodicTask forgetting;
@@ -84,13 +83,13 @@ public final class RestoreComponent implements Component {
         this.jobs = new StoreJobs(store, parts.environment().scheduler());
         this.forgetting = PeriodicTask.every(loop, KEEP_OFFSETS_MS, offsets::forgetIfIdle);
         if (services == null) {
-            this.cuts = null;
             this.state = null;
         } else {
             BackupContext context =
                     new BackupContext(loop, services, parts.metadata(), parts::layers, this::leaderTerm, controller);
             GroupOffsets progress = new GroupOffsets(groups, shares);
-            this.cuts = new CutParticipant(context, parts.replicas(), transactions, progress, tier::partitions);
+            CutParticipant cuts =
+                    new CutParticipant(context, parts.replicas(), transactions, progress, tier::partitions);
             this.state =
                     new StateBackups(context, parts.replicas(), progress, cuts, parts.controller(), parts.leaders());
         }
@@ -140,8 +139,8 @@ public final class RestoreComponent implements Component {
     }
 
     private CompletableFuture<TakeCutResponse> takeCut(RequestContext context, TakeCutRequest request) {
-        return cuts != null
-                ? cuts.handle(request)
+        return state != null
+                ? state.handle(request)
                 : CompletableFuture.completedFuture(TakeCutResponse.builder()
                         .failure("broker " + parts.config().nodeId() + " has no object store")
                         .build());
@@ -236,6 +235,11 @@ public final class RestoreComponent implements Component {
     @Override
     public List<PeriodicTask> tasks() {
         return List.of(forgetting);
+    }
+
+    @Override
+    public CompletableFuture<?> prepareStop() {
+        return state == null ? CompletableFuture.completedFuture(null) : state.prepareStop();
     }
 
     @Override

@@ -26,7 +26,7 @@ public final class CutUpload {
     /** Written before the {@link #obstacle} ends. */
     private volatile @Nullable String failure;
 
-    /** Marks the log. The leader must have confirmed its leadership since the commits were held. */
+    /** Marks the log. The leader must confirm its leadership afterwards. */
     CutUpload(Leadership leader, long savedOffset) {
         StoredRecords log = leader.log();
         this.leader = leader;
@@ -46,6 +46,11 @@ public final class CutUpload {
             leader.replica().retention().deferTrims(trimsMayRun);
             leader.replica().loop().schedule(() -> trimsMayRun.complete(null), MAX_TRIM_WAIT_MS);
         }
+    }
+
+    /** Any thread. */
+    Leadership leader() {
+        return leader;
     }
 
     /** Any thread. */

@@ -308,15 +308,16 @@ final class TieredPartition {
                 .handle((confirmed, failure) -> failure == null ? Optional.of(status()) : Optional.empty());
     }
 
-    /** Marks the log for a cut, and begins to upload it. Empty unless a majority confirms the leader. */
-    CompletableFuture<Optional<CutUpload>> markForCut() {
+    /** Marks the log for a cut. The mark counts only after {@link #confirmMark}. */
+    Optional<CutUpload> markForCut() {
+        return leader.isCurrent() ? Optional.of(cut.mark(leader, savedOffset())) : Optional.empty();
+    }
+
+    /** Begins to upload the marked log. Empty unless a majority confirms the leader, which then had no successor at the mark. */
+    CompletableFuture<Optional<CutUpload>> confirmMark(CutUpload upload) {
         return leader.confirm().handle((confirmed, failure) -> {
-            if (failure != null) {
-                return Optional.empty();
-            }
-            CutUpload upload = cut.mark(leader, savedOffset());
             poll();
-            return Optional.of(upload);
+            return failure == null ? Optional.of(upload) : Optional.empty();
         });
     }
 

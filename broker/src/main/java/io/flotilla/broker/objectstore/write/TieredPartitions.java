@@ -127,9 +127,20 @@ public final class TieredPartitions {
                         : CompletableFuture.completedFuture(Optional.of(partition.status())));
     }
 
-    /** Marks the logs of some topics that are led here, and begins to upload them. Completes on any thread. */
+    /** Marks the logs of some topics that are led here. Commits wait meanwhile, so it does nothing else. Completes on any thread. */
     public CompletableFuture<List<CutUpload>> markForCut(Predicate<UUID> topics) {
-        return ask(topics, TieredPartition::markForCut);
+        findLeaders();
+        return askKnown(topics, partition -> CompletableFuture.completedFuture(partition.markForCut()));
+    }
+
+    /** Begins the uploads of these marks. Completes on any thread with those whose leader a majority confirms. */
+    public CompletableFuture<List<CutUpload>> confirmMarks(List<CutUpload> marked) {
+        Map<Leadership, CutUpload> byLeader =
+                marked.stream().collect(Collectors.toMap(CutUpload::leader, upload -> upload));
+        return askKnown(_ -> true, partition -> {
+            CutUpload upload = byLeader.get(partition.leader());
+            return upload == null ? CompletableFuture.completedFuture(Optional.empty()) : partition.confirmMark(upload);
+        });
     }
 
     /** Whether a cut has all transactions of the partitions of some topics that are led here. Completes on any thread. */
@@ -148,6 +159,11 @@ public final class TieredPartitions {
     private <T> CompletableFuture<List<T>> ask(
             Predicate<UUID> topics, Function<TieredPartition, CompletableFuture<Optional<T>>> question) {
         poll();
+        return askKnown(topics, question);
+    }
+
+    private <T> CompletableFuture<List<T>> askKnown(
+            Predicate<UUID> topics, Function<TieredPartition, CompletableFuture<Optional<T>>> question) {
         List<CompletableFuture<Optional<T>>> asked = partitions.values().stream()
                 .filter(partition -> partition.leader().isCurrent()
                         && topics.test(partition.leader().origin().topicId()))
@@ -157,13 +173,17 @@ public final class TieredPartitions {
                 .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
-    private void poll() {
+    private void findLeaders() {
         partitions.values().removeIf(partition -> hasEnded(partition.leader()));
         for (ReplicaView replica : replicas.get()) {
             if (replica.isLeading()) {
                 partitions.computeIfAbsent(replica.id(), id -> activate(replica));
             }
         }
+    }
+
+    private void poll() {
+        findLeaders();
         List<BackupAlert> raised = new ArrayList<>(dormantAlerts);
         Gauges sum = Gauges.NONE;
         for (TieredPartition partition : partitions.values()) {
