@@ -83,7 +83,7 @@
     <!-- Test JVMs end before the optimizing compiler has paid for its work. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
     <!-- As in bin/flotilla. Without these options the JVM warns, and Netty manages memory in another way. -->
-    <test.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.access>
+    <test.access>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.access>
     <test.pages/>
     <!-- The profile "coverage" fills this during the build, so argLine reads it late, with @{}. -->
     <test.agent/>

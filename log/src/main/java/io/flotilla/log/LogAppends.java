@@ -30,11 +30,16 @@ final class LogAppends {
         view.wrap(batch, batch.readerIndex());
         view.setBaseOffset(log.state().endOffset());
         view.setPartitionLeaderEpoch(term);
-        appendReplicated(batch, nowMs, true);
+        appendBatches(batch, nowMs, true, true);
     }
 
     /** Appends whole batches as they are. Ownership passes. See {@link PartitionLog#appendReplicated}. */
     void appendReplicated(ByteBuf batches, long nowMs, boolean awaited) {
+        appendBatches(batches, nowMs, awaited, false);
+    }
+
+    private void appendBatches(ByteBuf batches, long nowMs, boolean awaited, boolean asLeader) {
+        log.reads().beginAppend(asLeader, nowMs);
         LogState state = log.state();
         Run run = new Run(batches.readerIndex());
         long lastConfiguration = lastConfiguration();

@@ -8,6 +8,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.read.BatchSelection;
 import io.flotilla.log.read.DeletedRecords;
+import io.flotilla.log.read.ExpectedReaders;
 import io.flotilla.log.read.FileRanges;
 import io.flotilla.log.read.FileRead;
 import io.flotilla.log.read.IndexLookup;
@@ -56,6 +57,8 @@ final class LogReads {
     private final CheckedRanges checked;
     private final SequentialReads sequential = new SequentialReads();
     private final RecentAppends recent;
+    private final ExpectedReaders readers = new ExpectedReaders();
+    private boolean cachesAppends;
     /** Of the log when positions were last known to mean what they meant, and how often segments had been swapped. */
     private int generation;
 
@@ -76,11 +79,23 @@ final class LogReads {
         return indexes;
     }
 
+    ExpectedReaders readers() {
+        return readers;
+    }
+
+    /** Decides whether the next appends stay in the page cache. */
+    void beginAppend(boolean asLeader, long nowMs) {
+        cachesAppends = readers.expectsReaders(asLeader, nowMs);
+        log.writer().setExpectsReaders(cachesAppends);
+    }
+
     /** A part of a segment is about to be written, and is good. */
     void appended(long firstIndex, Segment segment, long from, long to) {
-        recent.add(firstIndex);
         keepUp();
-        checked.add(segment.baseOffset(), from, to);
+        if (cachesAppends) {
+            recent.add(firstIndex);
+            checked.add(segment.baseOffset(), from, to);
+        }
     }
 
     /** To be called every few seconds. */
@@ -114,6 +129,9 @@ final class LogReads {
         if (offset < log.localStartOffset() || offset > log.logEndOffset()) {
             return OUT_OF_RANGE;
         }
+        readers.fetched();
+        // At once: sendfile would wait on the loop for pages that the writer evicts after this read.
+        log.writer().setExpectsReaders(true);
         // Of the last record, not what comes before the next one: that may be taken back while this waits for a file.
         long last = log.indexOf(Math.min(limitOffset, log.logEndOffset()) - 1);
         return read(new Wanted(log.indexOf(offset), last, maxBytes, atLeastOne, content));

@@ -116,6 +116,11 @@ public final class PartitionLog extends LogView {
         writer.setPriority(Priority.INTERNAL);
     }
 
+    /** Whether the broker reads this log itself, also on a follower, so that its appends always stay in the page cache. */
+    public void setReadByBroker(boolean read) {
+        reads().readers().setAlways(read);
+    }
+
     /** Whether no commit waits for this log's writes, so that a busy disk serves the other logs first. */
     public void setCatchingUp(boolean catchingUp) {
         writer.setPriority(catchingUp ? Priority.CATCH_UP : Priority.RECORDS);

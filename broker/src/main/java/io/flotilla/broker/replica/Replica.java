@@ -149,10 +149,10 @@ public final class Replica extends ReplicaView {
         long firstIndex = log.firstIndex();
         log.start(shard.loop(), new DiskEvents());
         log.compaction().holdFrom(() -> tableHold.limitCompaction());
-        if (TopicNames.isInternal(topic()) || topic().equals(TopicNames.CLUSTER_METADATA)) {
+        if (isInternal()) {
             log.markInternal();
         }
-        configureDurability();
+        configureWrites();
         // Not before: it may have taken in only now that records are deleted.
         publishPositions();
         tellFirstIndex(firstIndex);
@@ -166,12 +166,17 @@ public final class Replica extends ReplicaView {
         tableHold = onLoop(tableHold).with(changed.iceberg());
         wake();
         if (group != null) {
-            configureDurability();
+            configureWrites();
             updateDuties();
         }
     }
 
-    private void configureDurability() {
+    private boolean isInternal() {
+        return TopicNames.isInternal(topic()) || topic().equals(TopicNames.CLUSTER_METADATA);
+    }
+
+    private void configureWrites() {
+        log.setReadByBroker(config.compact() || isInternal());
         minInSync.configure();
         forcedSyncs.configure(config);
     }

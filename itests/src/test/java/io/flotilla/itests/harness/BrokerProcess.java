@@ -25,7 +25,9 @@ public final class BrokerProcess {
 
     /** As {@code bin/flotilla} sets them. The JVM that writes a class archive needs the same as those that use it. */
     public static final String[] NATIVE_ACCESS = {
-        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"
+        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+        "--enable-native-access=ALL-UNNAMED",
+        "--sun-misc-unsafe-memory-access=allow"
     };
 
     /** Starts a JVM faster. The tests' own JVM still verifies the bytecode that it loads. */

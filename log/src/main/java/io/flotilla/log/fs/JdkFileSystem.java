@@ -43,7 +43,9 @@ public final class JdkFileSystem implements FileSystem {
     private static final long UNKNOWN = -1;
     private static final Shortages SHORTAGES = Shortages.ofThisSystem();
     private static final AtomicBoolean WARNED_OF_WINDOWS = new AtomicBoolean();
-    private static final DiskReadWatch DISK_READS = new DiskReadWatch();
+
+    /** The largest page of the supported processors. */
+    private static final int MAX_PAGE_BYTES = 64 << 10;
 
     private final AtomicLong reportedNanos = new AtomicLong(System.nanoTime() - REPORT_NANOS);
 
@@ -276,9 +278,14 @@ public final class JdkFileSystem implements FileSystem {
         /** Where the channel stands, as its writer left it: appends need not say where they go, which is a system call each. */
         private long writtenTo;
 
+        private final DirectWrites directWrites;
+        private boolean direct;
+        private long evictedTo;
+
         Handle(Path file, FileChannel channel) {
             this.file = file;
             this.channel = channel;
+            this.directWrites = new DirectWrites(channel);
         }
 
         @Override
@@ -294,6 +301,9 @@ public final class JdkFileSystem implements FileSystem {
 
         @Override
         public void write(ByteBuffer[] sources, int count, long position) throws IOException {
+            if (direct && directWrites.tryWrite(sources, count, position)) {
+                return;
+            }
             long at = writtenTo;
             // Until all is written, where the channel stands is not known.
             writtenTo = UNKNOWN;
@@ -320,8 +330,9 @@ public final class JdkFileSystem implements FileSystem {
             if (nowhere == null) {
                 return false;
             }
-            long before = DISK_READS.bytesRead();
-            return loadsSlowly(position, count) || DISK_READS.bytesRead() != before;
+            // A clock alone cannot tell, because read-ahead makes a fast SSD look like the page cache.
+            long before = Linux.blocksRead();
+            return loadsSlowly(position, count) || Linux.blocksRead() != before;
         }
 
         /** Also notices a wait for another thread's read, and works on every system. */
@@ -337,6 +348,25 @@ public final class JdkFileSystem implements FileSystem {
                 done += passed;
             }
             return System.nanoTime() - began > MOST_NANOS_TO_BEGIN + done / LEAST_SPEED_OF_MEMORY;
+        }
+
+        @Override
+        public void evict(long from, long to) {
+            long end = to - to % MAX_PAGE_BYTES;
+            if (end > from && end != evictedTo) {
+                Linux.evict(channel, from, end - from);
+                evictedTo = end;
+            }
+        }
+
+        @Override
+        public int minDirectBytes() {
+            return directWrites.minBytes();
+        }
+
+        @Override
+        public void setDirect(boolean isDirect) {
+            direct = isDirect;
         }
 
         @Override

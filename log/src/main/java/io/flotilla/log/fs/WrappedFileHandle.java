@@ -29,6 +29,21 @@ public abstract class WrappedFileHandle implements FileHandle {
     }
 
     @Override
+    public void evict(long from, long to) {
+        handle.evict(from, to);
+    }
+
+    @Override
+    public int minDirectBytes() {
+        return handle.minDirectBytes();
+    }
+
+    @Override
+    public void setDirect(boolean direct) {
+        handle.setDirect(direct);
+    }
+
+    @Override
     public FileChannel channel() {
         return handle.channel();
     }

@@ -19,6 +19,8 @@ final class ActiveFile {
     private final Flusher flusher;
     private final OpenSegments openSegments;
 
+    final UnreadPages unread = new UnreadPages();
+
     private @Nullable FileHandle handle;
 
     /** The base offset of the open segment; -1 while {@link #handle} is null. */
@@ -100,8 +102,9 @@ final class ActiveFile {
         return unsyncedBytes;
     }
 
-    void addUnsynced(long bytes) {
-        unsyncedBytes += bytes;
+    void addUnsynced(AppendGroup written) {
+        unsyncedBytes += written.bytes();
+        unread.written(baseOffset, written.first().position(), written.last().end());
     }
 
     /** Bytes that are written, and durable only in the redo journal. */
@@ -109,8 +112,9 @@ final class ActiveFile {
         return journaledBytes;
     }
 
-    void addJournaled(long bytes) {
-        journaledBytes += bytes;
+    void addJournaled(AppendGroup written) {
+        journaledBytes += written.bytes();
+        unread.written(baseOffset, written.first().position(), written.last().end());
     }
 
     void requestCheckpoint() {
@@ -124,6 +128,7 @@ final class ActiveFile {
     /** Makes all written bytes durable in the file, which must be open. */
     void sync() throws IOException {
         Objects.requireNonNull(handle).sync();
+        unread.evict(baseOffset, handle);
         flusher.synced(unsyncedBytes + journaledBytes);
         clearPending();
     }

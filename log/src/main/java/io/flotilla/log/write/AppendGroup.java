@@ -15,7 +15,7 @@ import java.util.List;
 /** Appends that follow each other in a segment and become one gathering write. Touched by the flushing thread only. */
 final class AppendGroup {
     private static final int MOST_BUFFERS = 512;
-    private static final int PAGE_BYTES = 4096;
+    private static final int PAGE_BYTES = FileHandle.PAGE_BYTES;
 
     /**
      * One of them; it holds a reference to the bytes.
@@ -118,10 +118,18 @@ final class AppendGroup {
         }
     }
 
-    /** Writes all to the segment's file, once. */
-    void write(FileHandle handle) throws IOException {
+    /**
+     * Writes all to the segment's file, once.
+     *
+     * @param direct whether to bypass the page cache
+     */
+    void write(FileHandle handle, boolean direct) throws IOException {
         try {
-            handle.write(buffers, bufferCount, first().position());
+            if (direct) {
+                UnreadPages.writeDirect(handle, buffers, bufferCount, first().position(), last().end());
+            } else {
+                handle.write(buffers, bufferCount, first().position());
+            }
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
@@ -135,7 +143,7 @@ final class AppendGroup {
         for (int i = 0; i < bufferCount; i++) {
             buffers[i].mark();
         }
-        write(handle);
+        write(handle, false);
         for (int i = 0; i < bufferCount; i++) {
             buffers[i].reset();
         }

@@ -1,5 +1,6 @@
 package io.flotilla.log.write;
 
+import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.loop.LazyExecutor;
 import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.write.AppendGroup.Append;
@@ -60,8 +61,10 @@ final class AppendWriter {
         if (file.unsyncedBytes() == 0) {
             unsyncedStart = first.start();
         }
-        group.write(file.openToAppend(first.segment().baseOffset(), first.position()));
-        file.addUnsynced(group.bytes());
+        FileHandle handle = file.openToAppend(first.segment().baseOffset(), first.position());
+        // A direct write waits for the disk, which write caching is there to avoid.
+        group.write(handle, !caching && file.unread.bypassesCache(handle, group.bytes()));
+        file.addUnsynced(group);
         unsyncedEntries += group.entries();
         lastWritten = group.lastComplete(lastWritten);
         syncDue |= first.lastIndex() - first.entries() < mustSyncIndex;
@@ -75,7 +78,7 @@ final class AppendWriter {
 
     /** The redo journal has made the group durable. */
     void groupJournaled(TaskBatch reports) {
-        file.addJournaled(group.bytes());
+        file.addJournaled(group);
         reports.add(loop, reportOf(group.last(), true), isAwaited);
         releaseGroup();
     }

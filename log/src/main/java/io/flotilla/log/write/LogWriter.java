@@ -95,6 +95,13 @@ public final class LogWriter extends RedoTarget {
         appends.awaited = awaited;
     }
 
+    /** Whether to keep the appends that are not synced yet in the page cache, as it does at first. On the loop only. */
+    public void setExpectsReaders(boolean expected) {
+        if (file.unread.expectsReaders != expected) {
+            file.unread.expectsReaders = expected;
+        }
+    }
+
     /** Also with caching, appends up to this index are reported only once they are synced. Call it before queueing the last of them. */
     public void requireSync(long index) {
         appends.mustSyncIndex = index;

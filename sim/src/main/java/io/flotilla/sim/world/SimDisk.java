@@ -67,7 +67,14 @@ public final class SimDisk {
         this.world = world;
         this.directories = directories;
         this.random = world.newRandom();
+        mount(files);
+    }
+
+    private void mount(MemoryFileSystem volume) {
+        files = volume;
         files.setFaults(this::before);
+        // Far below a real disk's threshold, because the simulated batches are small.
+        files.setMinDirectBytes(FileHandle.PAGE_BYTES);
     }
 
     /** Makes a new disk behave like one of Windows: it ignores case, and open files make renames fail. */
@@ -345,8 +352,7 @@ public final class SimDisk {
         MemoryFileSystem next = isEmpty ? new MemoryFileSystem() : earlier.remove(random.nextInt(earlier.size()));
         earlier.add(files);
         replacements++;
-        files = next;
-        files.setFaults(this::before);
+        mount(next);
         heal();
         return isEmpty ? "an empty disk" : "a disk again that it had before";
     }
@@ -367,8 +373,7 @@ public final class SimDisk {
     public void restore(MemoryFileSystem snapshot) {
         wasRestored = true;
         world.volumeRestored();
-        files = snapshot.copy();
-        files.setFaults(this::before);
+        mount(snapshot.copy());
         heal();
     }
 

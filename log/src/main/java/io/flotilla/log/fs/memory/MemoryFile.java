@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,9 @@ final class MemoryFile {
     /** Numbers of pages that the disk does not give any more. */
     private final Set<Long> spoilt = new HashSet<>();
 
+    /** Numbers of pages that were evicted or written directly, and not read since. */
+    private final BitSet uncached = new BitSet();
+
     private Content visible = new Content();
     private Content durable = new Content();
     private final List<Change> pending = new ArrayList<>();
@@ -73,8 +77,26 @@ final class MemoryFile {
         requireReadable(position, position + length);
         if (length > 0) {
             target.put(visible.bytes, (int) position, length);
+            load(position, position + length);
         }
         return length;
+    }
+
+    /** Brings a range into the page cache, and returns whether any of it was not there. */
+    boolean load(long from, long to) {
+        int missing = uncached.cardinality();
+        uncached.clear((int) (from / PAGE), (int) Math.ceilDiv(to, PAGE));
+        return uncached.cardinality() < missing;
+    }
+
+    /** Drops the pages that lie wholly within a range from the page cache. */
+    void evict(long from, long to) {
+        int first = (int) Math.ceilDiv(from, PAGE);
+        uncached.set(first, (int) Math.max(first, Math.min(to, visible.size) / PAGE));
+    }
+
+    long cachedBytes() {
+        return visible.size - (long) uncached.cardinality() * PAGE;
     }
 
     private void requireReadable(long from, long to) throws IOException {
@@ -91,6 +113,7 @@ final class MemoryFile {
         spoilt.removeIf(page -> page * PAGE >= position && (page + 1) * PAGE <= end);
         requireReadable(position, end);
         visible.write(position, bytes, 0, bytes.length);
+        load(position, end);
         pending.add(new Change(position, bytes));
     }
 
@@ -100,6 +123,7 @@ final class MemoryFile {
             requireReadable(size, size);
             spoilt.removeIf(page -> page * PAGE >= size);
         }
+        load(size, Math.max(size, visible.size));
         visible.truncate(size);
         pending.add(new Change(size, null));
     }
@@ -148,6 +172,7 @@ final class MemoryFile {
         visible = new Content();
         visible.write(0, durable.bytes, 0, durable.size);
         spoilt.removeIf(page -> page * PAGE >= visible.size);
+        uncached.clear(visible.size / PAGE, Integer.MAX_VALUE);
     }
 
     private int sectors() {

@@ -103,6 +103,8 @@ public final class MemoryFileSystem implements FileSystem {
     private Faults faults = Faults.none();
     private long capacity = Long.MAX_VALUE;
     private long bytesRead;
+    private int minDirectBytes = Integer.MAX_VALUE;
+    private long directWrites;
     private LongSupplier clock = () -> Long.MAX_VALUE;
     /** Counts power losses and crashes: handles and locks of an earlier life are void. */
     private int life;
@@ -122,6 +124,21 @@ public final class MemoryFileSystem implements FileSystem {
     /** The bytes that all reads have returned so far. */
     public synchronized long bytesRead() {
         return bytesRead;
+    }
+
+    /** Takes {@linkplain FileHandle#setDirect direct writes} from this size on; at first it takes none. */
+    public synchronized void setMinDirectBytes(int bytes) {
+        minDirectBytes = bytes;
+    }
+
+    /** How many writes have bypassed the page cache. */
+    public synchronized long directWrites() {
+        return directWrites;
+    }
+
+    /** Bytes of a file that are in the page cache, which has no limit and outlives a power loss. */
+    public synchronized long cachedBytes(Path path) throws IOException {
+        return file(path).cachedBytes();
     }
 
     /** Makes operations fail from now on. */
@@ -431,6 +448,7 @@ public final class MemoryFileSystem implements FileSystem {
         private final Access access;
         private final int openedIn = life;
         private boolean closed;
+        private boolean direct;
 
         Handle(Path path, MemoryFile file, Access access) {
             this.path = path;
@@ -480,7 +498,40 @@ public final class MemoryFileSystem implements FileSystem {
                 }
                 file.write(all.array(), position);
                 file.modifiedMs = clock.getAsLong();
+                if (direct) {
+                    assert position % PAGE_BYTES == 0 && length % PAGE_BYTES == 0
+                            : "A direct write of " + length + " bytes at " + position;
+                    // The bytes stay pending: the disk has a cache of its own, and the file's size is not durable.
+                    file.evict(position, position + length);
+                    directWrites++;
+                }
             }
+        }
+
+        @Override
+        public boolean prefetch(long position, long count) {
+            synchronized (MemoryFileSystem.this) {
+                return file.load(position, position + count);
+            }
+        }
+
+        @Override
+        public void evict(long from, long to) {
+            synchronized (MemoryFileSystem.this) {
+                file.evict(from, to);
+            }
+        }
+
+        @Override
+        public int minDirectBytes() {
+            synchronized (MemoryFileSystem.this) {
+                return minDirectBytes;
+            }
+        }
+
+        @Override
+        public void setDirect(boolean isDirect) {
+            direct = isDirect;
         }
 
         @Override

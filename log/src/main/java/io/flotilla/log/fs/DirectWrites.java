@@ -1,0 +1,84 @@
+package io.flotilla.log.fs;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes whole pages of one file past the page cache. For the file's writing thread. */
+@NullMarked
+final class DirectWrites {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectWrites.class);
+
+    /** A direct write waits for the disk before the sync does so again. For fewer bytes, that costs more than the saved pages. */
+    private static final int MIN_BYTES = 512 << 10;
+
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    /** The disk reads from aligned memory, and a batch lies anywhere in its request. */
+    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() ->
+            ByteBuffer.allocateDirect(BUFFER_BYTES + FileHandle.PAGE_BYTES).alignedSlice(FileHandle.PAGE_BYTES));
+
+    private final FileChannel channel;
+    private boolean refused = !Linux.IS_AVAILABLE;
+
+    DirectWrites(FileChannel channel) {
+        this.channel = channel;
+    }
+
+    /** See {@link FileHandle#minDirectBytes}. */
+    int minBytes() {
+        return refused ? Integer.MAX_VALUE : MIN_BYTES;
+    }
+
+    /**
+     * Writes the buffers at a position, and leaves them unchanged.
+     *
+     * @return false after any failure. The caller then writes all bytes through the page cache, which reports a disk that has failed.
+     */
+    boolean tryWrite(ByteBuffer[] sources, int count, long position) {
+        ByteBuffer aligned = BUFFER.get();
+        refused = refused || !Linux.setDirect(channel, true);
+        if (refused) {
+            return false;
+        }
+        try {
+            write(sources, count, position, aligned.clear());
+        } catch (IOException e) {
+            LOG.debug("A direct write failed; this file uses the page cache from now on", e);
+            refused = true;
+        } finally {
+            Linux.setDirect(channel, false);
+        }
+        return !refused;
+    }
+
+    private void write(ByteBuffer[] sources, int count, long position, ByteBuffer aligned) throws IOException {
+        long at = position;
+        for (int i = 0; i < count; i++) {
+            ByteBuffer source = sources[i];
+            for (int from = source.position(); from < source.limit(); ) {
+                int length = Math.min(source.limit() - from, aligned.remaining());
+                aligned.put(source.slice(from, length));
+                from += length;
+                if (!aligned.hasRemaining()) {
+                    at = drain(aligned, at);
+                }
+            }
+        }
+        drain(aligned, at);
+    }
+
+    /** Writes and empties the buffer, and returns the position after it. */
+    private long drain(ByteBuffer aligned, long position) throws IOException {
+        long at = position;
+        aligned.flip();
+        while (aligned.hasRemaining()) {
+            at += channel.write(aligned, at);
+        }
+        aligned.clear();
+        return at;
+    }
+}
