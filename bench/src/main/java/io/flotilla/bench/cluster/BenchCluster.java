@@ -331,6 +331,15 @@ public final class BenchCluster implements AutoCloseable {
         return pids().stream().mapToLong(ProcessFigures::readBytes).sum();
     }
 
+    /** Bytes of a topic's segments that are in the page cache, on all brokers together. */
+    public long cachedBytes(String topic) throws IOException {
+        long bytes = 0;
+        for (int id = 1; id <= BROKERS; id++) {
+            bytes += PageCache.cachedBytes(launcher.data(id), topic);
+        }
+        return bytes;
+    }
+
     /** How often threads of all brokers have been woken so far. */
     public long wakeUps() {
         return pids().stream().mapToLong(ProcessFigures::wakeUps).sum();

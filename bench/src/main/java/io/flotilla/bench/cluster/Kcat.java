@@ -60,13 +60,23 @@ public final class Kcat implements AutoCloseable {
      * @throws CommandException if a record was not acknowledged
      */
     public long produce(String topic) throws IOException {
+        run(topic, "acks=all\nenable.idempotence=false\n", "-P", "-l", records.toString());
+        return blocks * BLOCK_BYTES;
+    }
+
+    /** Reads a topic from its first record to its end, and discards the records. */
+    public void replay(String topic) throws IOException {
+        run(topic, "", "-C", "-o", "beginning", "-e", "-q", "-f", "");
+    }
+
+    private void run(String topic, String properties, String... arguments) throws IOException {
         Programs programs = cluster.programs();
         Path settings = Files.writeString(
                 programs.directory().resolve("kcat.properties"),
-                programs.security().kcatProperties() + "acks=all\nenable.idempotence=false\n");
-        List<String> command = new ArrayList<>(List.of("kcat", "-P", "-b", cluster.bootstrap(), "-t", topic));
-        programs.run("kcat", command, TIMEOUT_SECONDS, "-F", settings, "-l", records);
-        return blocks * BLOCK_BYTES;
+                programs.security().kcatProperties() + properties);
+        List<String> command = new ArrayList<>(List.of("kcat", "-b", cluster.bootstrap(), "-t", topic));
+        command.addAll(List.of("-F", settings.toString()));
+        programs.run("kcat", command, TIMEOUT_SECONDS, (Object[]) arguments);
     }
 
     @Override

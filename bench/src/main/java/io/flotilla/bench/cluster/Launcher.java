@@ -162,7 +162,7 @@ final class Launcher {
         return directory.resolve("broker-" + id + ".log");
     }
 
-    private Path data(int id) {
+    Path data(int id) {
         return directory.resolve("data-" + id);
     }
 

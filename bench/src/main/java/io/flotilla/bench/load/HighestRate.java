@@ -3,6 +3,7 @@ package io.flotilla.bench.load;
 import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.ControlFile;
 import io.flotilla.bench.cluster.Kcat;
+import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.clients.Stopwatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,9 @@ final class HighestRate implements Measurement {
             new Metric("mb_s", "MB/s"),
             new Metric("control_disk_mb_s", "MB/s"),
             new Metric("cpu_s_per_gb", "s/GB"),
-            new Metric("disk_bytes_per_byte", "per replica"));
+            new Metric("disk_bytes_per_byte", "per replica"),
+            new Metric("cached_bytes_per_byte", "on all replicas"),
+            new Metric("replay_from_disk_pct", "%"));
 
     /** 2 GB for each round. */
     private static final int BLOCKS = 2_000;
@@ -57,7 +60,26 @@ final class HighestRate implements Measurement {
         }
         Map<String, Double> figures = sendToNewTopic(target, Objects.requireNonNull(kcat));
         figures.put("control_disk_mb_s", disk);
+        figures.putAll(pageCache(target, kcat));
         return figures;
+    }
+
+    /** What the page cache holds of the last topic, and what it lacks for a consumer. */
+    private Map<String, Double> pageCache(Target target, Kcat client) throws IOException {
+        BenchCluster cluster = target.cluster();
+        double bytes = (double) blocks(target) * Kcat.BLOCK_BYTES;
+        long cached = cluster.cachedBytes(topic());
+        long readBefore = cluster.readBytes();
+        if (cluster.system() != SystemUnderTest.BARE_DURABLE) {
+            client.replay(topic());
+        }
+        return Map.of(
+                "cached_bytes_per_byte", cached / bytes,
+                "replay_from_disk_pct", 100 * (cluster.readBytes() - readBefore) / bytes);
+    }
+
+    private String topic() {
+        return "bench-highest-" + topics;
     }
 
     /** Writes three synced copies of half a round's bytes at once, and returns the rate of one. */
@@ -73,7 +95,8 @@ final class HighestRate implements Measurement {
     }
 
     private Map<String, Double> sendToNewTopic(Target target, Kcat records) throws IOException {
-        String topic = "bench-highest-" + topics++;
+        topics++;
+        String topic = topic();
         target.createBalancedTopic(topic, 6);
         target.onMeasured().begin();
         return target.settled(1, () -> send(target, records, topic));
