@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param partitions of each topic at first
  * @param steps of the workload
  * @param mistakes whether the workload also trims, seeks, re-creates topics and changes settings
+ * @param cutsLinger whether expired cuts stay in the store, as if their deletion had failed. Only the undo lists can then tell
  */
 @NullMarked
 public record TimePlan(
@@ -22,7 +23,8 @@ public record TimePlan(
         int deleteDelayMs,
         boolean transactions,
         boolean mistakes,
-        boolean faults) {
+        boolean faults,
+        boolean cutsLinger) {
     static final List<Integer> DELAYS_MS = List.of(0, 500, 1_500, 60_000);
 
     public static TimePlan draw(long seed) {
@@ -35,7 +37,8 @@ public record TimePlan(
                 DELAYS_MS.get(1 + random.nextInt(DELAYS_MS.size() - 1)),
                 random.nextBoolean(),
                 true,
-                random.nextInt(4) == 0);
+                random.nextInt(4) == 0,
+                random.nextBoolean());
     }
 
     Map<String, String> properties(RandomGenerator random) {

@@ -29,6 +29,7 @@ import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.SavedCut;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -69,6 +70,7 @@ public final class TimeSimulation {
     private final RestoreOperator operator;
     private final TimeWorkload workload;
     private final NavigableMap<Long, NotedCut> cuts = new TreeMap<>();
+    private final Map<String, byte[]> cutObjects = new HashMap<>();
     private final Set<Reached> reached = EnumSet.noneOf(Reached.class);
     private String clusterId = "";
     private UUID backupId = Message.ZERO_UUID;
@@ -135,6 +137,7 @@ public final class TimeSimulation {
                 .orElseThrow();
         Set<UUID> compacted =
                 kept.topics().keySet().stream().filter(workload::wasCompacted).collect(Collectors.toSet());
+        cutObjects.put(key, Objects.requireNonNull(store.objects().get(key)));
         cuts.putIfAbsent(takenMs, new NotedCut(kept, world.now(), compacted));
     }
 
@@ -150,6 +153,9 @@ public final class TimeSimulation {
 
     /** Asks for the cut of a random time, and returns null after a refusal. Late times come more often, because more of them work. */
     private @Nullable NotedCut choose() {
+        if (plan.cutsLinger()) {
+            store.objects().putAll(cutObjects);
+        }
         long spanMs = cuts.lastKey() - cuts.firstKey() + 1;
         long untilMs = cuts.lastKey()
                 - (plan.mistakes()

@@ -91,7 +91,8 @@ class TimeSimulationTest {
     @Tag("full")
     @Test
     void aThousandPartitionsUnderTransfersKeepEverySum() {
-        Outcome outcome = play(1, Variant.RIGHT, new TimePlan(1, 1_000, 200, 2_000, 600_000, true, false, false));
+        Outcome outcome =
+                play(1, Variant.RIGHT, new TimePlan(1, 1_000, 200, 2_000, 600_000, true, false, false, false));
 
         assertThat(outcome.result().failure()).isNull();
         assertThat(outcome.reached()).containsExactly(Reached.OWN_NAME);
