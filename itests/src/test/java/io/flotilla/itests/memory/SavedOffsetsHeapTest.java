@@ -47,12 +47,12 @@ class SavedOffsetsHeapTest {
                             "transaction.state.log.num.partitions", "1"));
             cluster.awaitReady();
             Clients clients = new Clients(cluster.bootstrap());
-            clients.createTopic("events", PARTITIONS);
+            Cli cli = new Cli(clients);
+            cli.out("topic create events --partitions " + PARTITIONS);
             commitOffsets(clients);
             commitTransaction(clients);
             double withoutBackups = cluster.heapBytes(1);
 
-            Cli cli = new Cli(clients);
             cli.out("cluster config set log.backup.enable=true");
             Await.until(
                     Duration.ofMinutes(3),
