@@ -22,6 +22,7 @@ import static io.flotilla.wire.frame.ApiKey.DESCRIBE_CLIENT_METRICS;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_CLIENT_QUOTAS;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_CLUSTER;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_CONFIGS;
+import static io.flotilla.wire.frame.ApiKey.DESCRIBE_CUT;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_EXPIRED;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_LOG_DIRS;
 import static io.flotilla.wire.frame.ApiKey.DESCRIBE_MEMORY;
@@ -187,7 +188,8 @@ enum Exemption {
     COMMITTED_RECORDS(READ_COMMITTED, RANGE_CHECKSUM, DIGEST_MIRROR, EXPORT_TABLE, VERIFY_TABLE, VERIFY_REMOTE),
 
     /** Its answer comes from the object store. */
-    OBJECT_STORE(LIST_SAVED_TOPICS, DESCRIBE_SAVED_TOPIC, CHECK_RESTORE, VERIFY_BACKUP, DECLARE_STORE_LOST),
+    OBJECT_STORE(
+            LIST_SAVED_TOPICS, DESCRIBE_SAVED_TOPIC, DESCRIBE_CUT, CHECK_RESTORE, VERIFY_BACKUP, DECLARE_STORE_LOST),
 
     /** It moves a leadership or a replica, and reads no replicated state. */
     STEERING(ELECT_LEADERS, TRANSFER_LEADER, FORCE_REPLICA, ALTER_REPLICA_LOG_DIRS),
