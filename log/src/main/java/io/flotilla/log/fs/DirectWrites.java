@@ -1,8 +1,12 @@
 package io.flotilla.log.fs;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,9 +21,11 @@ final class DirectWrites {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** The disk reads from aligned memory, and a batch lies anywhere in its request. */
-    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() ->
-            ByteBuffer.allocateDirect(BUFFER_BYTES + FileHandle.PAGE_BYTES).alignedSlice(FileHandle.PAGE_BYTES));
+    /**
+     * The disk reads from aligned memory, and a batch lies anywhere in its request. There are as many buffers as threads have written at once.
+     * They outlive those threads, whose garbage could wait long for a collection.
+     */
+    private static final Deque<ByteBuffer> BUFFERS = new ConcurrentLinkedDeque<>();
 
     private final FileChannel channel;
     private boolean refused = !Linux.IS_AVAILABLE;
@@ -39,20 +45,24 @@ final class DirectWrites {
      * @return false after any failure. The caller then writes all bytes through the page cache, which reports a disk that has failed.
      */
     boolean tryWrite(ByteBuffer[] sources, int count, long position) {
-        ByteBuffer aligned = BUFFER.get();
-        refused = refused || !Linux.setDirect(channel, true);
-        if (refused) {
-            return false;
-        }
+        ByteBuffer aligned = Objects.requireNonNullElseGet(BUFFERS.pollFirst(), DirectWrites::newBuffer);
         try {
-            write(sources, count, position, aligned.clear());
+            refused = refused || !Linux.setDirect(channel, true);
+            if (!refused) {
+                write(sources, count, position, aligned.clear());
+            }
         } catch (IOException e) {
             LOG.debug("A direct write failed; this file uses the page cache from now on", e);
             refused = true;
         } finally {
             Linux.setDirect(channel, false);
+            BUFFERS.addFirst(aligned);
         }
         return !refused;
+    }
+
+    private static ByteBuffer newBuffer() {
+        return Arena.global().allocate(BUFFER_BYTES, FileHandle.PAGE_BYTES).asByteBuffer();
     }
 
     private void write(ByteBuffer[] sources, int count, long position, ByteBuffer aligned) throws IOException {
