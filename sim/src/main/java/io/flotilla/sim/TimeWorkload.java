@@ -199,7 +199,7 @@ final class TimeWorkload {
 
     private void transfer() {
         Map<Partition, List<Long>> written = new LinkedHashMap<>();
-        for (int left = 1 + random.nextInt(1 + plan.partitions() / 100); left > 0; left--) {
+        for (int left = 1 + random.nextInt(1 + plan.partitions() / 4); left > 0; left--) {
             int amount = ++values;
             for (int value : List.of(amount, -amount)) {
                 Partition partition = anyPartition(plan.mistakes() ? any(topics) : ACCOUNTS);

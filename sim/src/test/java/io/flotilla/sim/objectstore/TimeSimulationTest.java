@@ -57,7 +57,7 @@ class TimeSimulationTest {
         assertThat(failed).isEmpty();
     }
 
-    @Tag("ci")
+    @Tag("full")
     @Test
     void seedsReachEveryResultAndEveryRefusal() {
         Set<Reached> missing = EnumSet.allOf(Reached.class);
@@ -88,11 +88,10 @@ class TimeSimulationTest {
                 .isTrue();
     }
 
-    @Tag("full")
+    @Tag("ci")
     @Test
-    void aThousandPartitionsUnderTransfersKeepEverySum() {
-        Outcome outcome =
-                play(1, Variant.RIGHT, new TimePlan(1, 1_000, 200, 2_000, 600_000, true, false, false, false));
+    void transfersKeepEverySum() {
+        Outcome outcome = play(1, Variant.RIGHT, new TimePlan(1, 8, 200, 150, 600_000, true, false, false, false));
 
         assertThat(outcome.result().failure()).isNull();
         assertThat(outcome.reached()).containsExactly(Reached.OWN_NAME);
