@@ -33,8 +33,8 @@ final class UndoOracle {
         final PartitionId partition;
         final Origin origin;
         final String listPrefix;
-        /** Tiered objects that a manifest has named. */
-        final Set<ObjectName> committed = new HashSet<>();
+        /** Tiered objects that a manifest has named, with their owners. Two restores give their copies of one object the same name. */
+        final Map<ObjectName, Origin> committed = new HashMap<>();
         /** By key, when an undo list first said that its records were deleted. */
         final Map<String, Long> deletedMs = new HashMap<>();
 
@@ -90,8 +90,9 @@ final class UndoOracle {
         Manifest manifest = replica.log().manifest();
         if (manifest.index() > truth.manifestIndex) {
             truth.manifestIndex = manifest.index();
-            truth.committed.removeIf(name -> world.excuse(Excuse.MERGE_SOURCE, isMergedAway(name, manifest)));
-            manifest.from(replica.log().logStartOffset()).forEach(object -> truth.committed.add(object.name()));
+            truth.committed.keySet().removeIf(name -> world.excuse(Excuse.MERGE_SOURCE, isMergedAway(name, manifest)));
+            manifest.from(replica.log().logStartOffset())
+                    .forEach(object -> truth.committed.put(object.name(), object.origin()));
         }
     }
 
@@ -110,9 +111,10 @@ final class UndoOracle {
     }
 
     private void checkDeletion(Truth truth, String key, ObjectName name) {
+        Origin owner = truth.committed.get(name);
         Long deletedMs = truth.deletedMs.get(key);
         boolean isEarly = deletedMs == null
-                ? truth.committed.contains(name) && !isRewriteOfListed(truth, name)
+                ? owner != null && key.equals(owner.prefix() + name) && !isRewriteOfListed(truth, name)
                 : world.now() / SimWorld.MILLIS + maxClockLeadMs - deletedMs < truth.delayMs;
         if (isEarly && truth.delayMs > 0) {
             world.fail("object " + key + " is deleted before the delay of " + truth.delayMs + " ms has passed", null);
