@@ -143,7 +143,7 @@ class PageCacheRatchetTest {
 
     @ParameterizedTest
     @MethodSource("io.flotilla.log.Seeds#one")
-    void aCrashAroundADirectWriteLosesNothingThatWasReported(long seed) throws IOException {
+    void aCrashAroundADirectWriteLeavesAnUnfinishedWrite(long seed) throws IOException {
         Random random = Seeds.random(seed);
         record Crash(MemoryFileSystem disk, long durableIndex) {}
         List<Crash> crashes = new ArrayList<>();
@@ -160,18 +160,32 @@ class PageCacheRatchetTest {
         for (Crash crash : crashes) {
             MemoryFileSystem killed = crash.disk().copy();
             killed.killProcess();
-            crash.disk().powerLoss(random);
-            for (MemoryFileSystem disk : List.of(killed, crash.disk())) {
-                LogFixture restarted = new LogFixture(disk);
-                restarted.config = fixture.config;
-                assertThat(restarted.open().lastIndex()).isGreaterThanOrEqualTo(crash.durableIndex());
-                restarted.close();
+            assertThat(restart(killed, crash.durableIndex())).isEmpty();
+            for (int i = 0; i < 10; i++) {
+                MemoryFileSystem inOrder = crash.disk().copy();
+                inOrder.powerLoss(random, true);
+                assertThat(restart(inOrder, crash.durableIndex()))
+                        .as("a disk that writes in order leaves no hole")
+                        .isEmpty();
             }
+            crash.disk().powerLoss(random);
+            restart(crash.disk(), crash.durableIndex());
         }
     }
 
+    /** Returns the files with bytes that recovery could not take for an unfinished write. */
+    private List<String> restart(MemoryFileSystem disk, long durableIndex) throws IOException {
+        LogFixture restarted = new LogFixture(disk);
+        restarted.config = fixture.config;
+        assertThat(restarted.open().lastIndex()).isGreaterThanOrEqualTo(durableIndex);
+        restarted.close();
+        return disk.list(fixture.path()).stream()
+                .filter(name -> name.endsWith(".quarantine"))
+                .toList();
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2})
+    @ValueSource(ints = {0, 1})
     void aWriteResumesAfterAnyOfItsPartsFindsTheDiskFull(int part) throws IOException {
         replicate(1, LARGE);
         AtomicInteger writes = new AtomicInteger();

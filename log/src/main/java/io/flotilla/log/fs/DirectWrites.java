@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Writes whole pages of one file past the page cache. For the file's writing thread. */
 @NullMarked
@@ -27,10 +30,14 @@ final class DirectWrites {
      */
     private static final Deque<ByteBuffer> BUFFERS = new ConcurrentLinkedDeque<>();
 
+    private static final AtomicBoolean REPORTED = new AtomicBoolean();
+
+    private final Path file;
     private final FileChannel channel;
     private boolean refused = !Linux.IS_AVAILABLE;
 
-    DirectWrites(FileChannel channel) {
+    DirectWrites(Path file, FileChannel channel) {
+        this.file = file;
         this.channel = channel;
     }
 
@@ -52,7 +59,9 @@ final class DirectWrites {
                 write(sources, count, position, aligned.clear());
             }
         } catch (IOException e) {
-            LOG.debug("A direct write failed; this file uses the page cache from now on", e);
+            // A disk with larger blocks refuses the first write to every file.
+            LOG.atLevel(REPORTED.getAndSet(true) ? Level.DEBUG : Level.WARN)
+                    .log("Repeating a failed direct write to {} through the page cache: {}", file, e.toString());
             refused = true;
         } finally {
             Linux.setDirect(channel, false);

@@ -44,8 +44,8 @@ public final class JdkFileSystem implements FileSystem {
     private static final Shortages SHORTAGES = Shortages.ofThisSystem();
     private static final AtomicBoolean WARNED_OF_WINDOWS = new AtomicBoolean();
 
-    /** The largest page of the supported processors. */
-    private static final int MAX_PAGE_BYTES = 64 << 10;
+    /** Evictions advance in such steps, which are whole pages on every supported processor. */
+    private static final int EVICTION_BYTES = 256 << 10;
 
     private final AtomicLong reportedNanos = new AtomicLong(System.nanoTime() - REPORT_NANOS);
 
@@ -285,7 +285,7 @@ public final class JdkFileSystem implements FileSystem {
         Handle(Path file, FileChannel channel) {
             this.file = file;
             this.channel = channel;
-            this.directWrites = new DirectWrites(channel);
+            this.directWrites = new DirectWrites(file, channel);
         }
 
         @Override
@@ -352,7 +352,7 @@ public final class JdkFileSystem implements FileSystem {
 
         @Override
         public void evict(long from, long to) {
-            long end = to - to % MAX_PAGE_BYTES;
+            long end = to - to % EVICTION_BYTES;
             if (end > from && end != evictedTo) {
                 Linux.evict(channel, from, end - from);
                 evictedTo = end;

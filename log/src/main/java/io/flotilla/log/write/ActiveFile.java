@@ -128,9 +128,13 @@ final class ActiveFile {
     /** Makes all written bytes durable in the file, which must be open. */
     void sync() throws IOException {
         Objects.requireNonNull(handle).sync();
-        unread.evict(baseOffset, handle);
         flusher.synced(unsyncedBytes + journaledBytes);
         clearPending();
+    }
+
+    /** Call it after {@link #sync}. */
+    void evictUnread() {
+        unread.evict(baseOffset, Objects.requireNonNull(handle));
     }
 
     /** Records that no bytes need a sync any more, so that the redo journal may overwrite its copies. */

@@ -62,8 +62,10 @@ final class AppendWriter {
             unsyncedStart = first.start();
         }
         FileHandle handle = file.openToAppend(first.segment().baseOffset(), first.position());
-        // A direct write waits for the disk, which write caching is there to avoid.
-        group.write(handle, !caching && file.unread.bypassesCache(handle, group.bytes()));
+        // A direct write waits for the disk, which write caching is there to avoid. It would also overtake unsynced
+        // pages.
+        boolean mayBeDirect = !caching && file.unsyncedBytes() == 0;
+        group.write(handle, mayBeDirect && file.unread.bypassesCache(handle, group.bytes()));
         file.addUnsynced(group);
         unsyncedEntries += group.entries();
         lastWritten = group.lastComplete(lastWritten);
@@ -102,6 +104,7 @@ final class AppendWriter {
         syncAppends();
         if (file.journaledBytes() > 0) {
             file.sync();
+            file.evictUnread();
         }
     }
 
@@ -112,6 +115,8 @@ final class AppendWriter {
             syncDue = false;
             reportWritten(true);
             lastWritten = null;
+            // After the report, because the kernel may first wait for every processor.
+            file.evictUnread();
         }
     }
 

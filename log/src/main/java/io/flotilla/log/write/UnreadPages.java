@@ -4,6 +4,7 @@ import io.flotilla.log.fs.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -45,29 +46,43 @@ final class UnreadPages {
     }
 
     /**
-     * Writes the whole pages past the page cache, and the rest through it. The three parts go in order, so a killed process leaves a prefix
-     * of the bytes, as after one write.
+     * Writes all pages but a partial last one past the page cache, and then that one through it. The first page is written whole, with the
+     * bytes that it has already: if it waited in the cache, a power loss would leave a hole before the others, which recovery cannot tell
+     * from corruption. For the same reason, the file must have no unsynced appends.
      */
     static void writeDirect(FileHandle file, ByteBuffer[] sources, int count, long from, long to) throws IOException {
-        long firstPage = Math.min(to, Math.ceilDiv(from, FileHandle.PAGE_BYTES) * FileHandle.PAGE_BYTES);
-        long lastPage = Math.max(firstPage, to / FileHandle.PAGE_BYTES * FileHandle.PAGE_BYTES);
-        writePart(file, sources, count, from, firstPage);
+        long firstPage = from - from % FileHandle.PAGE_BYTES;
+        long lastPage = to - to % FileHandle.PAGE_BYTES;
+        ByteBuffer present = ByteBuffer.allocate((int) (from - firstPage));
+        if (lastPage <= from || !tryRead(file, present, firstPage)) {
+            file.write(sources, count, from);
+            return;
+        }
+        List<ByteBuffer> all = new ArrayList<>(List.of(present.flip()));
+        all.addAll(Arrays.asList(sources).subList(0, count));
         file.setDirect(true);
         try {
-            writePart(file, sources, count, firstPage, lastPage);
+            writePart(file, all, firstPage, lastPage);
         } finally {
             file.setDirect(false);
         }
-        writePart(file, sources, count, lastPage, to);
+        writePart(file, all, lastPage, to);
+    }
+
+    /** An ordinary write then finds out whether the page is really unreadable. */
+    private static boolean tryRead(FileHandle file, ByteBuffer target, long position) {
+        try {
+            return file.read(target, position) == target.capacity();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Takes the next bytes out of the sources, and writes them to a range. */
-    private static void writePart(FileHandle file, ByteBuffer[] sources, int count, long from, long to)
-            throws IOException {
+    private static void writePart(FileHandle file, List<ByteBuffer> sources, long from, long to) throws IOException {
         List<ByteBuffer> part = new ArrayList<>();
         long missing = to - from;
-        for (int i = 0; i < count; i++) {
-            ByteBuffer source = sources[i];
+        for (ByteBuffer source : sources) {
             int length = (int) Math.min(missing, source.remaining());
             if (length > 0) {
                 part.add(source.slice(source.position(), length));

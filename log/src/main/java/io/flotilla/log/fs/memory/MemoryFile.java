@@ -16,7 +16,7 @@ final class MemoryFile {
     private static final int SECTOR = 512;
 
     /** A write, or with null bytes a truncation to the position, that is not durable yet. */
-    private record Change(long position, byte[] bytes) {}
+    private record Change(long position, byte[] bytes, boolean direct) {}
 
     /** Bytes that grow as needed; those beyond the size are zero. */
     private static final class Content {
@@ -108,13 +108,18 @@ final class MemoryFile {
     }
 
     /** A disk puts a good page in the place of a bad one when it is written whole; before a part is written, it is read. */
-    void write(byte[] bytes, long position) throws IOException {
+    void write(byte[] bytes, long position, boolean direct) throws IOException {
         long end = position + bytes.length;
         spoilt.removeIf(page -> page * PAGE >= position && (page + 1) * PAGE <= end);
         requireReadable(position, end);
         visible.write(position, bytes, 0, bytes.length);
-        load(position, end);
-        pending.add(new Change(position, bytes));
+        if (direct) {
+            evict(position, end);
+        } else {
+            load(position, end);
+        }
+        // Also a direct write stays pending: the disk has a cache of its own, and the file's size is not durable.
+        pending.add(new Change(position, bytes, direct));
     }
 
     /** What is written from the beginning of a page on after this is in a page of its own. */
@@ -125,7 +130,7 @@ final class MemoryFile {
         }
         load(size, Math.max(size, visible.size));
         visible.truncate(size);
-        pending.add(new Change(size, null));
+        pending.add(new Change(size, null, false));
     }
 
     /** How many changes it has had. */
@@ -164,6 +169,16 @@ final class MemoryFile {
         if (inOrder && mood >= 2 && !pending.isEmpty()) {
             int end = random.nextInt((int) (pending.get(0).position() / SECTOR), kept.length);
             Arrays.setAll(kept, sector -> sector < end ? pending.size() : 0);
+        }
+        for (int i = 0; i < pending.size(); i++) {
+            Change change = pending.get(i);
+            if (change.direct() && random.nextBoolean()) {
+                // It has overtaken the page cache, however orderly the disk is.
+                long end = change.position() + change.bytes().length;
+                for (int sector = (int) (change.position() / SECTOR); sector < end / SECTOR; sector++) {
+                    kept[sector] = Math.max(kept[sector], i + 1);
+                }
+            }
         }
         for (int i = 0; i < pending.size(); i++) {
             apply(pending.get(i), i, kept);

@@ -496,13 +496,11 @@ public final class MemoryFileSystem implements FileSystem {
                 for (int i = 0; i < count; i++) {
                     all.put(sources[i]);
                 }
-                file.write(all.array(), position);
+                file.write(all.array(), position, direct);
                 file.modifiedMs = clock.getAsLong();
                 if (direct) {
                     assert position % PAGE_BYTES == 0 && length % PAGE_BYTES == 0
                             : "A direct write of " + length + " bytes at " + position;
-                    // The bytes stay pending: the disk has a cache of its own, and the file's size is not durable.
-                    file.evict(position, position + length);
                     directWrites++;
                 }
             }
