@@ -14,6 +14,7 @@ data SavedTopic versions 0 flexible 0+
   deletedMs          int64 tag 1   # when the waiting time after its deletion began; 0 while it exists
   cleanupPolicy      string tag 2  # in effect; empty from older releases
   mirror             bool  tag 3   # a link decides its records. Since format version 10
+  lagsByChoice       bool  tag 4   # it delays or stops its uploads, and cuts do not wait for them. Since format version 10
   stopped            bool  tag 20  # its backup was switched off, so only a rescue reads it
 
 # The offsets in saved topics of the groups of one partition of __consumer_offsets or __share_group_state.

@@ -9,7 +9,7 @@ request
   topicId            uuid
   checkCut           bool  tag 0   # find out whether a restore could split transactions, which reads the last records
   withoutCut         bool  tag 1   # that restore uses no cut: it takes superseded histories, or another name
-  cutMs              int64 tag 2   # from DescribeCut: check a restore to this cut, which any cutProblem rules out
+  cutMs              int64 tag 2   # from DescribeCut: check a restore to this cut, which a cutProblem rules out unless it is acceptable
 response
   errorCode          int16
   errorMessage       string? = null
@@ -23,6 +23,7 @@ response
   addedAtOrigin      int64         # likewise; this topic lacks them
   hasCut             bool  tag 0   # with checkCut: its backup has one
   cutProblem         string tag 1  # likewise: why a restore could split transactions or give up much, in words for the operator
+  acceptable         bool  tag 2   # the operator may accept all such problems of the topic
   progress           string tag 30 # as in RestoreTopic
 
 # Finds what would be unsafe about restoring these topics together. Changes nothing.

@@ -2,7 +2,7 @@
 # A restore to a time begins here, and passes the answer's cutMs to its other requests. The answer needs format version 10, so no broker
 # that would skip their tagged fields can get them.
 # Another cluster's cuts need ALTER on the cluster. Otherwise the answer has only the topics that the sender may DESCRIBE, and a group's
-# offsets need DESCRIBE on the group.
+# offsets need DESCRIBE on the group, on all topics in which it had offsets, and on its state topics.
 api 32144 DescribeCut versions 0 flexible 0+ forCommands onController
 request
   clusterId          string        # empty for this cluster
@@ -24,6 +24,7 @@ response
     covered          bool          # false for a mirror and an unsaved topic, which cannot return to the cut
     mirror           bool
     startOffsets     []int64       # the log starts, by partition; empty unless it is covered
+    stableOffsets    []int64       # likewise, the last stable offsets
   offsets            []Offset      # committed at the cut, in those topics
     group            string
     topicId          uuid

@@ -14,7 +14,7 @@ request
   retentionBytes     int64 = -1 tag 1
   supersededMs       int64 tag 2   # as in RestoreTopic; the highest value stands for the last superseded history
   cutMs              int64 tag 3   # from DescribeCut: restore the partitions as they were at this cut, or fail
-  withSettings       bool  tag 4   # with cutMs: take those of the source's settings at the cut that a mirror would, also its retention
+  withSettings       bool  tag 4   # with cutMs: take the source's settings at the cut, except those that feed a table or stop uploads
 response
   errorCode          int16
   errorMessage       string? = null

@@ -12,7 +12,7 @@ request
   newestOffsets      bool  tag 2   # do not rewind groups to the saved records
   keepExpired        bool  tag 3   # set retention.ms=-1
   supersededMs       int64 tag 4   # prefer the records, settings and offsets that were superseded at about this time
-  atCut              bool  tag 5   # end at the backup's cut. The sender has checked the cut, and shows what it gives up
+  atCut              bool  tag 5   # end at the backup's cut. The sender has checked the cut, and shows what it gives up. With cutMs: accept delayed uploads
   cutMs              int64 tag 6   # from DescribeCut: restore the records, settings and offsets of this cut, or fail
 response
   errorCode          int16
@@ -42,5 +42,6 @@ response
   givenUp            int64 tag 12  # how many saved records lie beyond the cut, and do not return
   givenUpUntilMs     int64 tag 13  # when the last of them was saved
   givenUpEstimated   bool  tag 14  # givenUp extrapolates from the first of them
+  groupsWithoutOffsets []string tag 15  # in a restore to a time: their reset policy decides in partitions where they had offsets only later
   omitsGroups        bool  tag 21  # it leaves out the offsets of groups that the sender may not read
   progress           string tag 30 # with REQUEST_TIMED_OUT: the work continues, and the same request gets its result

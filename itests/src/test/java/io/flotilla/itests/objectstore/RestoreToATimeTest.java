@@ -121,6 +121,76 @@ final class RestoreToATimeTest {
     }
 
     @Test
+    void aGroupThatIsNewerThanTheCutKeepsToItsResetPolicy() {
+        cli.out("group seek newcomer --create consumer --topic input --to-offset 6");
+        cli.out("group seek historian --create consumer --topic input --to-offset 2");
+        clusters.saveAndDestroy(cli);
+        Cli fresh = clusters.start(1, Map.of());
+
+        var restored = fresh.run("cluster restore --yes --until-time " + good).orFail();
+
+        assertThat(restored.errors())
+                .contains("group newcomer lacked offsets in input", "had not committed them at the cut")
+                .doesNotContain("newcomer repeats");
+        assertThat(fresh.out("group list")).doesNotContain("newcomer");
+        assertThat(offset(fresh, "historian")).isZero();
+    }
+
+    @Test
+    void delayedUploadsNeedConsent() {
+        cli.out("topic create clicks -p 1 -c remote.storage.enable=true -c backup.enable=false"
+                + " -c remote.copy.lag.ms=3600000 -c remote.copy.lag.bytes=1000000000");
+        cli.out("produce clicks");
+        String time = " --until-time " + awaitCut();
+        String cause = "the store lacks offsets 0 to 2, because the topic delayed or stopped its uploads";
+        assertThat(cli.failure("topic restore clicks --as before --at-cut" + time))
+                .contains(cause);
+        clusters.destroy(cli);
+        Cli fresh = clusters.start(1, Map.of());
+
+        assertThat(fresh.run("cluster restore" + time).orFail().errors()).contains(cause);
+        assertThat(fresh.failure("cluster restore --yes" + time))
+                .contains(cause, "Add --at-cut", "Nothing was restored");
+        assertThat(fresh.run("cluster restore --yes --at-cut" + time).orFail().errors())
+                .contains("topic clicks delayed");
+
+        assertThat(values(fresh, "clicks")).isEmpty();
+        assertThat(values(fresh, "output")).hasSize(6);
+    }
+
+    @Test
+    void anInputWithoutAnOffsetAtTheCutNeedsTheResetPolicy() {
+        cli.out("topic create added -p 1");
+        cli.out("produce added");
+        good = awaitCut();
+        cli.out("produce added");
+        cli.out("group seek copier --topic added --to-offset 6 --yes");
+
+        assertThat(cli.failure(restoreAs("v2"))).contains("no offset in added-0", "--reset-policy");
+        assertThat(cli.out(restoreAs("v2") + " --reset-policy earliest")).containsPattern("added +0 +0 +6");
+        assertThat(cli.out(restoreAs("v2") + " --reset-policy latest")).containsPattern("added +0 +3 +6");
+    }
+
+    @Test
+    void anApplicationsCopiesKeepTheirSettings() {
+        List<String> settings = List.of(
+                "remote.storage.enable=true",
+                "local.retention.ms=60000",
+                "min.insync.replicas=1",
+                "flush.messages=1",
+                "follower.read=linearizable",
+                "confluent.value.schema.validation=false");
+        cli.out("topic create empty -p 1 -c " + String.join(" -c ", settings));
+        good = awaitCut();
+
+        cli.out(restoreAs("v2") + " --output empty=empty-fixed --yes");
+
+        String description = cli.out("topic describe empty-fixed");
+        assertThat(settings)
+                .allSatisfy(setting -> assertThat(description).containsPattern(setting.replace("=", "[ =]+")));
+    }
+
+    @Test
     void anApplicationReturnsUnderNewNames() {
         assertThat(cli.out(restoreAs("v2"))).containsPattern("input +0 +3 +6").contains("Nothing was changed");
         assertThat(cli.out("topic list") + cli.out("group list")).doesNotContain("fixed", "v2");

@@ -3,6 +3,7 @@ package io.flotilla.broker.objectstore.cluster;
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -267,6 +268,7 @@ final class MetadataBackups {
                 deletedMs,
                 topic.cleanupPolicy(),
                 topic.mirror(),
+                topic.lagsByChoice(),
                 stopped);
     }
 
@@ -283,6 +285,8 @@ final class MetadataBackups {
                 .retentionBytes(TopicProperties.RETENTION_BYTES.value(topic.configs(), layers))
                 .backupId(image.backupId())
                 .mirror(CutScope.isMirror(image, topic) && image.features().allows(FormatGate.CUT_HISTORY))
+                .lagsByChoice(Tiering.of(topic.configs(), layers).lagsByChoice()
+                        && image.features().allows(FormatGate.CUT_HISTORY))
                 .cleanupPolicy(String.join(",", TopicProperties.CLEANUP_POLICY.value(topic.configs(), layers)))
                 .build();
     }

@@ -90,6 +90,7 @@ public record ChosenCut(KeptCut kept, RestoreRules rules) {
                         .map(config -> new SavedCluster.Config(config.name(), config.value()))
                         .toList())
                 .saved(topic.covered())
+                .lagsByChoice(then.lagsByChoice())
                 .build();
     }
 

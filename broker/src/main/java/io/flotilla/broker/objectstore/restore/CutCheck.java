@@ -26,6 +26,9 @@ record CutCheck(String topic, TopicCut ofTopic, UnaryOperator<UndoList> usable) 
     /** A source that still runs may merge objects between the read of their list and the search for them. */
     private static final int MAX_READS = 3;
 
+    /** Why a partition stops the restore, in words for the operator, and whether the operator may accept that. */
+    record Problem(String text, boolean isAcceptable) {}
+
     private record Planned(PartitionCut partition, PartitionPlan plan) {}
 
     CutCheck(String topic, TopicCut ofTopic) {
@@ -36,16 +39,19 @@ record CutCheck(String topic, TopicCut ofTopic, UnaryOperator<UndoList> usable) 
         return ofTopic.cut() != null;
     }
 
-    /** Returns the problem of one partition, in words for the operator. */
-    Optional<String> problem(ObjectStore store, Origin source, RestorePoint saved) throws IOException {
+    /** Returns the problem of one partition. */
+    Optional<Problem> problem(ObjectStore store, Origin source, RestorePoint saved) throws IOException {
         Planned planned = plan(store, source, saved);
         return planned.plan() instanceof Refuse refusal
-                ? Optional.of(describe(refusal.reason(), planned.partition(), refusal.ifAccepted(), source))
+                ? Optional.of(new Problem(
+                        describe(refusal.reason(), planned.partition(), refusal.ifAccepted(), source),
+                        refusal.ifAccepted() != null))
                 : Optional.empty();
     }
 
-    /** Returns what comes back if the operator accepts every risk. Throws {@link ApiException} for a refusal that nobody can override. */
-    PartitionCut.Result restore(ObjectStore store, Origin source, RestorePoint saved) throws IOException {
+    /** Returns what comes back. Throws {@link ApiException} for a refusal, unless the operator may accept it and {@code accepts}. */
+    PartitionCut.Result restore(ObjectStore store, Origin source, RestorePoint saved, boolean accepts)
+            throws IOException {
         if (!hasCut()) {
             return PartitionCut.Result.all(saved);
         }
@@ -54,8 +60,8 @@ record CutCheck(String topic, TopicCut ofTopic, UnaryOperator<UndoList> usable) 
             case Extent extent -> planned.partition().result(extent);
             case Refuse refusal -> {
                 Extent accepted = refusal.ifAccepted();
-                if (accepted == null) {
-                    throw ChosenCut.refusal(describe(refusal.reason(), planned.partition(), null, source));
+                if (accepted == null || !accepts) {
+                    throw ChosenCut.refusal(describe(refusal.reason(), planned.partition(), accepted, source));
                 }
                 yield planned.partition().result(accepted);
             }
@@ -92,6 +98,9 @@ record CutCheck(String topic, TopicCut ofTopic, UnaryOperator<UndoList> usable) 
                                 .result(Objects.requireNonNullElse(ifAccepted, Extent.END_AT_CUT))
                                 .gap()
                                 .orElseThrow();
+            case NOT_UPLOADED ->
+                name + partition.result(Extent.END_AT_CUT).gap().orElseThrow()
+                        + ", because the topic delayed or stopped its uploads";
             case MISSING_OBJECTS ->
                 name + partition.result(Extent.END_AT_CUT).base().problems().getFirst();
             case OLD_CUT -> name + describe(partition.result(Extent.END_AT_CUT).loss());

@@ -17,13 +17,15 @@ import io.flotilla.wire.message.DescribeCutResponse.Offset;
 import io.flotilla.wire.message.DescribeCutResponse.Topic;
 import io.flotilla.wire.message.SavedCut;
 import io.flotilla.wire.message.SavedTopic;
+import io.flotilla.wire.names.StateTopics;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /**
  * Answers one DescribeCut: chooses the cut for a time, and shows as much of it as the sender may see.
@@ -70,6 +72,7 @@ public record CutChoice(MetadataImage image, RestoreRights rights, DescribeCutRe
                     "The last cut before %s is from %s. To give up what lies between them, add --at-cut"
                             .formatted(time(request.untilMs()), time(cut.takenMs())));
         }
+        request.groups().forEach(group -> requireWholeApplication(kept, group));
         List<Topic> topics = topics(new ChosenCut(kept, rules));
         return DescribeCutResponse.builder()
                 .clusterId(clusterId)
@@ -77,7 +80,7 @@ public record CutChoice(MetadataImage image, RestoreRights rights, DescribeCutRe
                 .cutMs(cut.takenMs())
                 .old(isOld)
                 .topics(topics)
-                .offsets(offsets(cut, topics))
+                .offsets(offsets(cut))
                 .warnings(warnings(cut))
                 .build();
     }
@@ -90,6 +93,27 @@ public record CutChoice(MetadataImage image, RestoreRights rights, DescribeCutRe
                         : "The object store has no earlier cuts of this backup. A cluster keeps them from format version "
                                 + FormatGate.CUT_HISTORY.since()
                                 + " on, while it saves topics and remote.storage.delete.delay.ms is above 0");
+    }
+
+    /** Without one of its inputs or state topics, a restored application would compute wrong results. */
+    private void requireWholeApplication(KeptCut kept, String group) {
+        Set<String> owners = new HashSet<>(Set.of(group));
+        Set<UUID> inputs = new HashSet<>();
+        for (SavedCut.Offset offset : kept.cut().offsets()) {
+            owners.add(offset.group());
+            if (offset.group().equals(group)) {
+                inputs.add(offset.topicId());
+            }
+        }
+        kept.topics().forEach((id, topic) -> {
+            if (inputs.contains(id)
+                    || StateTopics.streamsGroup(topic.name(), owners).equals(Optional.of(group))) {
+                rights.requireDescribe(
+                        topic.name(),
+                        "Group '%s' had inputs or state topics that you may not describe. Ask an administrator for the rights, or to restore it"
+                                .formatted(group));
+            }
+        });
     }
 
     private List<Topic> topics(ChosenCut chosen) {
@@ -105,17 +129,19 @@ public record CutChoice(MetadataImage image, RestoreRights rights, DescribeCutRe
                         then.mirror(),
                         topic.partitions().stream()
                                 .map(SavedCut.Partition::startOffset)
+                                .toList(),
+                        topic.partitions().stream()
+                                .map(SavedCut.Partition::stableOffset)
                                 .toList()));
             }
         }
         return topics;
     }
 
-    private List<Offset> offsets(SavedCut cut, List<Topic> visible) {
+    private List<Offset> offsets(SavedCut cut) {
         Set<String> groups = Set.copyOf(request.groups());
-        Set<UUID> topics = visible.stream().map(Topic::topicId).collect(Collectors.toSet());
         return cut.offsets().stream()
-                .filter(each -> groups.contains(each.group()) && topics.contains(each.topicId()))
+                .filter(each -> groups.contains(each.group()))
                 .map(each -> new Offset(
                         each.group(), each.topicId(), each.partition(), each.offset(), each.metadata(), each.shared()))
                 .toList();

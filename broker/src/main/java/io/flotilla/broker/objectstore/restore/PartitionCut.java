@@ -115,7 +115,8 @@ final class PartitionCut implements PartitionPlan.Facts {
                         cut.endOffset(),
                         RecordBatch::isTransactional);
             case GAP_IN_TRIMMED -> result(Extent.KEEP_ALL_WITH_TRIMMED).gap().isPresent();
-            case GAP_BELOW_CUT -> result(Extent.END_AT_CUT).gap().isPresent();
+            case GAP_BELOW_CUT -> result(Extent.END_AT_CUT).gap().isPresent() && !lacksOnlyDelayedRecords();
+            case UPLOADS_DELAYED -> lacksOnlyDelayedRecords();
             case CUT_IS_OLD ->
                 topic.isOutdatedBy(result(Extent.END_AT_CUT).loss().savedMs());
         };
@@ -133,6 +134,16 @@ final class PartitionCut implements PartitionPlan.Facts {
             results.put(extent, result);
         }
         return result;
+    }
+
+    /** Whether the first gap below a chosen cut lasts up to it, in a topic for whose uploads that cut did not wait. */
+    private boolean lacksOnlyDelayedRecords() throws IOException {
+        if (topic.chosen() == null
+                || !topic.chosen().definition(topic.topicId()).lagsByChoice()) {
+            return false;
+        }
+        Result saved = result(Extent.END_AT_CUT);
+        return saved.gap().equals(Optional.of(lacks(saved.base().endOffset(), cut.endOffset())));
     }
 
     private boolean isTrimmed() {

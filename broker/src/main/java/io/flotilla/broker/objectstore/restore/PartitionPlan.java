@@ -25,6 +25,7 @@ sealed interface PartitionPlan {
         RECOVERED,
         FORGOTTEN,
         INCOMPLETE,
+        NOT_UPLOADED,
         MISSING_OBJECTS,
         OLD_CUT
     }
@@ -43,6 +44,7 @@ sealed interface PartitionPlan {
         TRANSACTIONS_FOLLOW,
         GAP_IN_TRIMMED,
         GAP_BELOW_CUT,
+        UPLOADS_DELAYED,
         OBJECTS_MISSING,
         CUT_IS_OLD
     }
@@ -57,7 +59,7 @@ sealed interface PartitionPlan {
         return facts.holds(Fact.TO_A_TIME) ? toATime(facts) : toNewest(facts);
     }
 
-    /** The operator wants the state of that time, so any other is wrong. */
+    /** The operator wants the state of that time, so any other is wrong. Only a topic that delays its uploads may end earlier. */
     private static PartitionPlan toATime(Facts facts) throws IOException {
         if (facts.holds(Fact.UNCOVERED)) {
             return new Refuse(Reason.NO_CUT, null);
@@ -67,8 +69,12 @@ sealed interface PartitionPlan {
             return new Refuse(Reason.FORGOTTEN, null);
         } else if (facts.holds(Fact.GAP_BELOW_CUT)) {
             return new Refuse(Reason.INCOMPLETE, null);
+        } else if (facts.holds(Fact.OBJECTS_MISSING)) {
+            return new Refuse(Reason.MISSING_OBJECTS, null);
         }
-        return facts.holds(Fact.OBJECTS_MISSING) ? new Refuse(Reason.MISSING_OBJECTS, null) : Extent.END_AT_CUT;
+        return facts.holds(Fact.UPLOADS_DELAYED)
+                ? new Refuse(Reason.NOT_UPLOADED, Extent.END_AT_CUT)
+                : Extent.END_AT_CUT;
     }
 
     private static PartitionPlan toNewest(Facts facts) throws IOException {

@@ -70,9 +70,13 @@ public final class RestoreRights {
 
     /** Like {@link #require}, for a name that the sender did not give and must not learn. */
     void requireDescribe(String topic) {
+        requireDescribe(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED.message());
+    }
+
+    /** The same, with a message that does not name the topic. */
+    void requireDescribe(String topic, String message) {
         if (!administrator && !permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic)) {
-            throw new ApiException(
-                    ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED.message());
+            throw new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED, message);
         }
     }
 

@@ -59,6 +59,13 @@ final class RestoredStarts {
         });
     }
 
+    /** Whether a group has neither an offset nor a start in a partition. */
+    boolean leavesToResetPolicy(String group, int partition) {
+        Start start = byGroup.get(group);
+        return !withOffset.getOrDefault(group, Set.of()).contains(partition)
+                && (start == null || start.runs().at(partition).isEmpty());
+    }
+
     /** Returns one entry for each wanted group that needs a start, in the order of their ids. Equal starts are spelled out only once. */
     List<Offset> entries(boolean withShareGroups, Predicate<String> isWanted) {
         List<Offset> entries = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,7 +20,12 @@ import java.util.concurrent.CompletableFuture;
 /** Sums up a saved topic from its partitions' lists of objects. Only a {@link CutCheck} reads records. */
 public final class SavedTopicSummary {
     private record Part(
-            long newestMs, long saved, long expired, long overdue, Optional<Fork> fork, Optional<String> cutProblem) {}
+            long newestMs,
+            long saved,
+            long expired,
+            long overdue,
+            Optional<Fork> fork,
+            Optional<CutCheck.Problem> cutProblem) {}
 
     /** Where a restored partition came from, and how many offsets each side has saved since. */
     private record Fork(Origin origin, long added, long addedAtOrigin) {}
@@ -152,7 +158,11 @@ public final class SavedTopicSummary {
                 .map(Fork::origin)
                 .findFirst()
                 .ifPresent(origin -> sum.originClusterId(origin.clusterId()).originTopicId(origin.topicId()));
-        parts.stream().flatMap(part -> part.cutProblem().stream()).findFirst().ifPresent(sum::cutProblem);
+        // A problem that the operator may accept must not hide another.
+        parts.stream()
+                .flatMap(part -> part.cutProblem().stream())
+                .min(Comparator.comparing(CutCheck.Problem::isAcceptable))
+                .ifPresent(problem -> sum.cutProblem(problem.text()).acceptable(problem.isAcceptable()));
         return sum;
     }
 }

@@ -116,7 +116,7 @@ record TopicCut(
     /**
      * Gives the newest saved offsets of a topic that the cut {@link #covers} the rewinds that lead back to the cut. A group that had no offset
      * then goes to the log's start, and one that has none now returns. A group that has moved back since stays there, except
-     * in a restore to a time, where that seek may be the mistake.
+     * in a restore to a time, where that seek may be the mistake. That also leaves out the offsets that {@link #isLeftToStart} names.
      */
     List<SavedOffsets.Offset> rewind(
             List<Folder> folders, boolean shared, List<RestoreTopicResponse.Partition> restored) {
@@ -128,9 +128,12 @@ record TopicCut(
                         .toList(),
                 restored.size());
         Map<Reader, SavedOffsets.Offset> offsets = new LinkedHashMap<>();
-        reached.forEach((reader, saved) -> offsets.put(
-                reader,
-                rewound(reader, saved.offset(), restored.get(reader.partition()).startOffset(), "")));
+        reached.forEach((reader, saved) -> {
+            RestoreTopicResponse.Partition log = restored.get(reader.partition());
+            if (!isLeftToStart(saved, log)) {
+                offsets.put(reader, rewound(reader, saved.offset(), log.startOffset(), ""));
+            }
+        });
         for (SavedCut.Offset then : taken.offsets()) {
             if (then.topicId().equals(topicId)
                     && then.shared() == shared
@@ -145,6 +148,14 @@ record TopicCut(
             }
         }
         return List.copyOf(offsets.values());
+    }
+
+    /**
+     * Whether a group that had no offset at the chosen cut gets none. It may have begun at the log's end or at its start, and its own start
+     * or reset policy will tell again. Only an offset within the restored records shows that it has read those.
+     */
+    private boolean isLeftToStart(SavedOffsets.Offset newest, RestoreTopicResponse.Partition log) {
+        return chosen != null && log.startOffset() < log.endOffset() && newest.offset() >= log.endOffset();
     }
 
     private static boolean isRestored(int partition, int partitions) {

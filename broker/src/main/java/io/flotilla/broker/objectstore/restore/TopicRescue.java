@@ -1,6 +1,7 @@
 package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.config.ImplicitSettings;
+import io.flotilla.broker.config.properties.MirrorPolicy;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.properties.UploadProperties;
@@ -171,7 +172,7 @@ public record TopicRescue(
         RestorePoints points = new RestorePoints(objects);
         if (request.cutMs() != 0) {
             return new CutCheck(request.name(), cut, list -> list.forgetting(this::isOver, delayMs()))
-                    .restore(objects, source, points.saved(source));
+                    .restore(objects, source, points.saved(source), /* accepts= */ false);
         }
         Optional<RestorePoint> old = points.superseded(source, request.supersededMs());
         return PartitionCut.Result.all(
@@ -205,9 +206,12 @@ public record TopicRescue(
                 .numPartitions(partitions)
                 .replicationFactor(
                         request.replicationFactor() < 0 ? saved.replicationFactor() : request.replicationFactor())
-                .configs(settings(saved, isTiered(bases)).entrySet().stream()
-                        .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
-                        .toList())
+                .configs(
+                        settings(saved, isTiered(bases) || (request.withSettings() && wasTiered(saved)))
+                                .entrySet()
+                                .stream()
+                                .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
+                                .toList())
                 .build();
         return TopicRestore.create(
                 controller,
@@ -237,10 +241,23 @@ public record TopicRescue(
         return settings;
     }
 
-    /** A mirror is a copy too. It takes no setting that feeds a table, validates by the topic's name, or stops its uploads. */
+    /** An empty topic has no objects that would show it. */
+    private boolean wasTiered(SavedTopic saved) {
+        Map<String, String> configs = new TreeMap<>();
+        saved.configs().forEach(config -> configs.put(config.name(), config.value()));
+        return TopicProperties.REMOTE_STORAGE.value(configs, layers)
+                && !saved.cleanupPolicy().contains("compact");
+    }
+
+    /** A copy feeds no table, takes writes, and uploads them. */
     private static boolean suitsACopy(String name) {
         TopicProperty<?> property = TopicProperties.find(name);
-        return property != null && property.mirror().whyNotCopied() == null && !name.equals(ImplicitSettings.NAME);
+        return property != null
+                && property.mirror() != MirrorPolicy.OWN_TABLES
+                && property.mirror() != MirrorPolicy.OWN_FAILOVER
+                && !name.equals(TopicProperties.REMOTE_COPY_DISABLE.name())
+                && !name.equals(TopicProperties.REMOTE_DELETE_ON_DISABLE.name())
+                && !name.equals(ImplicitSettings.NAME);
     }
 
     private RescueTopicResponse respond(boolean existed, List<Base> bases) {

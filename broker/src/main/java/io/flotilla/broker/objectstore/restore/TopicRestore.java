@@ -283,7 +283,7 @@ public final class TopicRestore {
         RestorePoints points = new RestorePoints(objects);
         // Objects that are missing beyond a chosen cut do not matter.
         RestorePoint saved = isToATime() ? points.saved(source) : points.find(source, supersededMs());
-        PartitionCut.Result found = new CutCheck(request.name(), cut).restore(objects, source, saved);
+        PartitionCut.Result found = new CutCheck(request.name(), cut).restore(objects, source, saved, request.atCut());
         RestorePoint base = found.base();
         UnfinishedTransactions unfinished = new UnfinishedTransactions(objects, base);
         if (!request.dryRun()) {
@@ -372,6 +372,12 @@ public final class TopicRestore {
                         .mapToLong(part -> part.loss().savedMs())
                         .max()
                         .orElse(0))
+                .groupsWithoutOffsets(TopicCut.newest(folders, request.topicId(), partitions.size()).stream()
+                        .filter(saved -> isToATime() && starts.leavesToResetPolicy(saved.group(), saved.partition()))
+                        .map(SavedOffsets.Offset::group)
+                        .filter(rights::mayRestoreGroup)
+                        .distinct()
+                        .toList())
                 .omitsGroups(omitsGroups)
                 .offsetProblems(folders.stream()
                         .map(OffsetFolders.Folder::problem)

@@ -46,6 +46,7 @@ final class CutChoiceTest {
     private final TestMetadata metadata = new TestMetadata();
     private final ObjectStore store = new TestStore(new TestLoop());
     private Permissions permissions = Permissions.ALL;
+    private String otherTopic = "billing";
     private long nowMs = 3_000;
 
     CutChoiceTest() {
@@ -63,7 +64,8 @@ final class CutChoiceTest {
                         new SavedCut.Topic(BILLING, !withMirror, withMirror ? List.of() : List.of(mark))))
                 .offsets(List.of(
                         new SavedCut.Offset("sales", SALES, 0, 1, "", false),
-                        new SavedCut.Offset("sales", BILLING, 0, 2, "", false),
+                        new SavedCut.Offset("sales-audit", BILLING, 0, 2, "", false),
+                        new SavedCut.Offset("sales-audit", SALES, 0, 2, "", false),
                         new SavedCut.Offset("billing", SALES, 0, 3, "", false)))
                 .build();
         new CutHistory(store, clusterId, backupId)
@@ -77,7 +79,7 @@ final class CutChoiceTest {
                                                 .build(),
                                 BILLING,
                                         SavedTopic.builder()
-                                                .name("billing")
+                                                .name(otherTopic)
                                                 .partitions(1)
                                                 .mirror(withMirror)
                                                 .build()));
@@ -147,8 +149,8 @@ final class CutChoiceTest {
                 .hasMessageContaining("had these: billing.");
     }
 
-    @Test
-    void aTeamSeesOnlyItsOwnTopicsAndGroupsInThisCluster() throws IOException {
+    /** Alice may describe the topic sales, and the groups whose ids begin so. */
+    private void keepForTeam() throws IOException {
         metadata.setClusterId("own");
         keep("own", metadata.image().backupId(), 1_000, false);
         Acls acls = Acls.NONE.plus(describe(ResourceType.TOPIC)).plus(describe(ResourceType.GROUP));
@@ -156,6 +158,31 @@ final class CutChoiceTest {
                 new Authorizer(Set.of(), false, () -> acls),
                 new Requester(ALICE, Groups.NONE, "127.0.0.1"),
                 (operation, type, name, group) -> {});
+    }
+
+    @Test
+    void aHiddenInputRefusesItsGroup() throws IOException {
+        keepForTeam();
+
+        assertThatThrownBy(() -> choose(until(1_000).clusterId("").groups(List.of("sales-audit"))))
+                .hasMessageContaining("may not describe")
+                .hasMessageNotContaining(otherTopic);
+    }
+
+    @Test
+    void aHiddenStateTopicRefusesItsGroup() throws IOException {
+        otherTopic = "sales-sums-changelog";
+        keepForTeam();
+
+        assertThatThrownBy(() -> choose(until(1_000).clusterId("").groups(List.of("sales"))))
+                .hasMessageContaining("may not describe")
+                .hasMessageNotContaining(otherTopic);
+    }
+
+    @Test
+    void aTeamSeesOnlyItsOwnTopicsAndGroupsInThisCluster() throws IOException {
+        otherTopic = "sales-audit-sums-changelog";
+        keepForTeam();
 
         DescribeCutResponse own = choose(until(1_000).clusterId("").groups(List.of("sales")));
 
@@ -167,6 +194,7 @@ final class CutChoiceTest {
     }
 
     private static Acl describe(ResourceType type) {
-        return new Acl(new ResourcePattern(type, false, "sales"), ALICE, "*", Operation.DESCRIBE, true);
+        return new Acl(
+                new ResourcePattern(type, type == ResourceType.GROUP, "sales"), ALICE, "*", Operation.DESCRIBE, true);
     }
 }

@@ -91,6 +91,7 @@ final class PartitionPlanTest {
                                 Fact.OBJECTS_MISSING));
                 assertThat(plan instanceof Refuse refusal ? refusal.ifAccepted() : plan)
                         .isEqualTo(isIntact ? Extent.END_AT_CUT : null);
+                assertThat(plan instanceof Refuse).isEqualTo(!isIntact || facts.contains(Fact.UPLOADS_DELAYED));
             }
         });
     }

@@ -11,6 +11,7 @@ import io.flotilla.cli.topic.CutText;
 import io.flotilla.cli.topic.RestoreRun;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.restore.Application;
+import io.flotilla.client.restore.Application.ResetPolicy;
 import io.flotilla.client.restore.ApplicationRestore;
 import io.flotilla.client.restore.ApplicationRestore.Report;
 import io.flotilla.client.restore.ApplicationRestore.RestoredTopic;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -64,6 +66,13 @@ final class GroupRestoreCommand implements Runnable {
             description = "A topic that the application writes, and its new name. Give each, except state topics.")
     private Map<String, String> outputs = new LinkedHashMap<>();
 
+    @Option(
+            names = "--reset-policy",
+            paramLabel = "POLICY",
+            description =
+                    "The application's auto.offset.reset, earliest or latest, for partitions without an offset at the cut.")
+    private @Nullable ResetPolicy resetPolicy;
+
     @Option(names = "--at-cut", description = "Take the cut although it is much older than the time.")
     private boolean atCut;
 
@@ -88,7 +97,7 @@ final class GroupRestoreCommand implements Runnable {
         try (KafkaClient client = cluster.connect();
                 ProgressLine line = new ProgressLine(spec.commandLine().getErr(), Terminal.shows("stderr"))) {
             restore = Restore.ofOwnCluster(client, until, atCut, !yes, RestoreRun.progress(line));
-            report = new ApplicationRestore(restore, new Application(group, newGroup, outputs)).run();
+            report = new ApplicationRestore(restore, new Application(group, newGroup, outputs, resetPolicy)).run();
         }
         Restore.ChosenCut cut = restore.chosenCut().orElseThrow();
         if (json) {

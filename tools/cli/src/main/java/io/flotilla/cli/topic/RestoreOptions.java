@@ -108,7 +108,7 @@ public final class RestoreOptions {
             case NO_STATE -> !withoutState;
             case SKIPPED_INPUT -> !allowSkippedInput;
             case NO_CUT -> !newestRecords;
-            case UNFIT_CUT -> !atCut;
+            case UNFIT_CUT, DELAYED_UPLOADS -> !atCut;
             case LOST_HISTORY -> true;
             case EXPIRED -> !dropExpired;
             case REPEATED -> !again;

@@ -1,7 +1,9 @@
 package io.flotilla.client.restore;
 
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.restore.Application.ResetPolicy;
 import io.flotilla.wire.message.DescribeCutResponse;
+import io.flotilla.wire.message.StartRuns;
 import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -21,8 +25,12 @@ import org.jspecify.annotations.Nullable;
 /** Decides which topics and offsets take an application back to a cut, and what rules that out. It sends no request. */
 @NullMarked
 final class ApplicationPlan {
-    /** A topic as it is now. The lists are by partition. */
-    record LiveTopic(UUID id, List<Long> starts, List<Long> ends) {}
+    /**
+     * A topic as it is now. The lists are by partition.
+     *
+     * @param groupStarts where the old group began, as far as its coordinator knows
+     */
+    record LiveTopic(UUID id, List<Long> starts, List<Long> ends, StartRuns groupStarts) {}
 
     /**
      * The cluster as it is now.
@@ -49,6 +57,11 @@ final class ApplicationPlan {
     final List<String> lostInput = new ArrayList<>();
     /** The state topics whose names also fit this group, with the groups that own them. */
     final SortedMap<String, String> ofOtherGroups = new TreeMap<>();
+
+    /** The partitions in which only the unknown reset policy tells where the old group began. Likewise, they rule it out. */
+    final SortedSet<TopicPartition> undecided = new TreeSet<>();
+    /** The partitions whose records from before the cut the new group skips, because the old one has never committed there. */
+    final SortedSet<TopicPartition> unread = new TreeSet<>();
 
     private final Application application;
     private final Now now;
@@ -98,7 +111,7 @@ final class ApplicationPlan {
         application.outputs().forEach((name, newName) -> {
             DescribeCutResponse.Topic topic = topicsThen.get(name);
             if (topic == null) {
-                refusals.add("output " + name + " did not exist at the cut");
+                refusals.add("output " + name + " did not exist at the cut, or you may not describe it");
             } else {
                 addCopy(new Copy(topic, newName, false));
             }
@@ -138,7 +151,7 @@ final class ApplicationPlan {
         return topic.covered();
     }
 
-    /** A topic in which the group has offsets only now was empty at the cut, or is newer. */
+    /** The group reads the topics in which it had offsets at the cut, or has some now. */
     private void addStarts() {
         Set<String> read = new TreeSet<>();
         offsetsThen.keySet().forEach(partition -> read.add(partition.topic()));
@@ -191,10 +204,37 @@ final class ApplicationPlan {
 
     private Start startAtCut(TopicPartition partition) {
         DescribeCutResponse.Topic topic = topicsThen.get(partition.topic());
-        long first = topic != null && partition.partition() < topic.partitions()
-                ? topic.startOffsets().get(partition.partition())
-                : 0;
+        long first = 0;
+        long end = 0;
+        if (topic != null && partition.partition() < topic.partitions()) {
+            first = topic.startOffsets().get(partition.partition());
+            end = topic.stableOffsets().get(partition.partition());
+        }
         DescribeCutResponse.Offset then = offsetsThen.get(partition);
-        return then == null ? new Start(first, "") : new Start(Math.max(first, then.offset()), then.metadata());
+        if (then != null) {
+            return new Start(Math.max(first, then.offset()), then.metadata());
+        }
+        boolean readsAll = end <= first || isStateTopic(partition.topic());
+        return new Start(readsAll ? first : Math.clamp(beginning(partition, end), first, end), "");
+    }
+
+    /** Where the old group began in a partition that had records up to {@code end} at the cut, but no offset; 0 for its first record. */
+    private long beginning(TopicPartition partition, long end) {
+        LiveTopic live = now.topics().get(partition.topic());
+        OptionalLong known =
+                live == null ? OptionalLong.empty() : live.groupStarts().at(partition.partition());
+        if (known.isPresent()) {
+            return known.getAsLong();
+        }
+        Long reached = now.offsets() == null ? null : now.offsets().get(partition);
+        if (application.resetPolicy() == null) {
+            // A consumer that resets to the first record would have committed by now. Kafka Streams does so by default,
+            // but
+            // may first spend long on its state.
+            boolean neverRead =
+                    now.offsets() != null && reached == null && copies.stream().noneMatch(Copy::isState);
+            (neverRead ? unread : undecided).add(partition);
+        }
+        return application.resetPolicy() == ResetPolicy.EARLIEST ? 0 : Objects.requireNonNullElse(reached, end);
     }
 }

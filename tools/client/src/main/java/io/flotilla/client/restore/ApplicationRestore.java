@@ -5,7 +5,9 @@ import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.CommittedOffsets;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.restore.ApplicationPlan.Copy;
 import io.flotilla.client.restore.ApplicationPlan.LiveTopic;
@@ -17,6 +19,7 @@ import io.flotilla.wire.message.DescribeCutResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RestoreTopicResponse.Offset;
+import io.flotilla.wire.message.StartRuns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ApplicationRestore {
     private static final int MAX_REFUSALS = 20;
+    private static final int MAX_NAMED_PARTITIONS = 5;
 
     private final Restore restore;
     private final KafkaClient client;
@@ -93,6 +97,12 @@ public final class ApplicationRestore {
         refusals.addAll(restore.problems());
         if (!finished) {
             refusals.addAll(plan.lostInput);
+            if (!plan.undecided.isEmpty()) {
+                refusals.add(
+                        ("group %s had no offset in %s at the cut, so its auto.offset.reset decides whether it reads the older"
+                                        + " records; name that with --reset-policy earliest or --reset-policy latest")
+                                .formatted(application.group(), names(plan.undecided)));
+            }
         }
         conflict(plan, topics, finished).ifPresent(refusals::add);
         refuse(refusals);
@@ -109,8 +119,9 @@ public final class ApplicationRestore {
 
     private ApplicationPlan.Now readNow(DescribeCutResponse cut) {
         Groups groups = new Groups(client);
-        Optional<Map<TopicPartition, Long>> offsets =
-                groups.find(application.group()).map(ApplicationRestore::offsets);
+        Optional<Group> old = groups.find(application.group());
+        Optional<Map<TopicPartition, Long>> offsets = old.map(ApplicationRestore::offsets);
+        boolean commits = old.isPresent() && old.get().type() != GroupType.SHARE;
         Set<String> read = new HashSet<>();
         ApplicationPlan.offsetsAt(cut).keySet().forEach(partition -> read.add(partition.topic()));
         offsets.orElse(Map.of()).keySet().forEach(partition -> read.add(partition.topic()));
@@ -126,12 +137,31 @@ public final class ApplicationRestore {
                     new LiveTopic(
                             topic.topicId(),
                             List.copyOf(of(topic.name(), starts).values()),
-                            List.copyOf(of(topic.name(), ends).values())));
+                            List.copyOf(of(topic.name(), ends).values()),
+                            commits ? groupStarts(topic) : StartRuns.NONE));
         }
         return new ApplicationPlan.Now(
                 groups.list().stream().map(Groups.Listed::id).collect(Collectors.toSet()),
                 offsets.orElse(null),
                 topics);
+    }
+
+    private StartRuns groupStarts(MetadataResponse.Topic topic) {
+        String group = application.group();
+        CommittedOffsets.Positions positions = client.retrying(
+                        () -> new CommittedOffsets(client, client.coordinator(group))
+                                .positions(List.of(group), topic.name(), new TopicDirectory(List.of(topic))))
+                .get(group);
+        return positions == null ? StartRuns.NONE : positions.starts();
+    }
+
+    private static String names(Set<TopicPartition> partitions) {
+        int hidden = partitions.size() - MAX_NAMED_PARTITIONS;
+        return partitions.stream()
+                        .limit(MAX_NAMED_PARTITIONS)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", "))
+                + (hidden > 0 ? " and " + hidden + " more" : "");
     }
 
     private static <T> SortedMap<TopicPartition, T> of(String topic, SortedMap<TopicPartition, T> all) {
@@ -183,6 +213,12 @@ public final class ApplicationRestore {
     }
 
     private void warn(ApplicationPlan plan) {
+        if (!plan.unread.isEmpty()) {
+            restore.warnings()
+                    .add(
+                            "group %s has never committed in %s, so %s begins there at the cut; if it must read the older records, add --reset-policy earliest"
+                                    .formatted(application.group(), names(plan.unread), application.newGroup()));
+        }
         plan.ofOtherGroups.forEach((topic, owner) -> restore.warnings()
                 .add("topic %s is left out, because its name fits group %s; if it is state of %s, add --output %s=%s"
                         .formatted(

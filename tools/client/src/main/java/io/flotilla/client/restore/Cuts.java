@@ -2,7 +2,9 @@ package io.flotilla.client.restore;
 
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 
+import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeCutRequest;
 import io.flotilla.wire.message.DescribeCutResponse;
 import java.time.Instant;
@@ -19,7 +21,7 @@ final class Cuts {
     private Cuts() {}
 
     /**
-     * Throws {@link io.flotilla.client.ClientException} if the store has no such cut.
+     * Throws {@link ClientException} if the store has no such cut.
      *
      * @param acceptOld take it although it is much older than the time
      * @param groups whose offsets to return
@@ -38,12 +40,12 @@ final class Cuts {
                 .acceptOld(acceptOld)
                 .groups(groups)
                 .build();
-        return LongRequests.call(
-                client,
-                request,
-                DescribeCutResponse::progress,
-                show,
-                response ->
-                        RestoreErrors.check(client, response.errorCode(), "choosing the cut", response.errorMessage()));
+        return LongRequests.call(client, request, DescribeCutResponse::progress, show, response -> {
+            // The broker does not name the topics, so no command can grant the rights.
+            if (response.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                throw ClientException.fatal(response.errorMessage() + ".\nNothing was restored.");
+            }
+            RestoreErrors.check(client, response.errorCode(), "choosing the cut", response.errorMessage());
+        });
     }
 }

@@ -322,7 +322,10 @@ public final class Restore {
                 options.newestOffsets() || topic.own(),
                 keptForever.contains(topic),
                 options.supersededMs(),
-                !options.newestRecords(),
+                // A preview has warned of the records that delayed uploads cost.
+                chosenCut == null
+                        ? !options.newestRecords()
+                        : onlyDescribe || options.accepted().contains(RestoreRisk.DELAYED_UPLOADS),
                 cutMs());
         RestoreTopicResponse restored =
                 LongRequests.call(client, request, RestoreTopicResponse::progress, this::showDetail, response -> {
@@ -369,8 +372,14 @@ public final class Restore {
         long repeated = offsets.stream().mapToLong(Offset::repeated).sum();
         long skipped = offsets.stream().mapToLong(Offset::skipped).sum();
         if (repeated > 0) {
-            warnings.add("group %s repeats %s of %s, because the backup may lack their output"
-                    .formatted(group, Amounts.count(repeated, "offset"), topic.name()));
+            warnings.add("group %s repeats %s of %s, because %s"
+                    .formatted(
+                            group,
+                            Amounts.count(repeated, "offset"),
+                            topic.name(),
+                            chosenCut == null
+                                    ? "the backup may lack their output"
+                                    : "it had not committed them at the cut"));
         }
         if (skipped > 0) {
             warnings.add("group %s cannot repeat %s of %s, and the backup may lack their output"
@@ -384,6 +393,11 @@ public final class Restore {
                 .collect(Collectors.groupingBy(Offset::group, TreeMap::new, Collectors.toList()));
         if (!restored.existed()) {
             groups.forEach((group, own) -> noteRewind(topic, group, own));
+            for (String group : restored.groupsWithoutOffsets()) {
+                warnings.add(
+                        "group %s lacked offsets in %s at the cut, so its reset policy decides where it begins; start it before the producers"
+                                .formatted(group, topic.name()));
+            }
         }
         if (!dryRun) {
             OffsetRestore offsets = new OffsetRestore(client, new Topics(client).describe(topic.name()));

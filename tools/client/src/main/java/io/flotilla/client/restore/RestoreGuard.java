@@ -109,7 +109,7 @@ public final class RestoreGuard {
             return;
         }
         if (restore.cutMs() != 0) {
-            add(RestoreRisk.LOST_HISTORY, records.cutProblem());
+            add(records.acceptable() ? RestoreRisk.DELAYED_UPLOADS : RestoreRisk.LOST_HISTORY, records.cutProblem());
         } else {
             add(records.hasCut() ? RestoreRisk.UNFIT_CUT : RestoreRisk.NO_CUT, records.cutProblem());
         }

@@ -21,7 +21,10 @@ public enum RestoreRisk {
     UNFIT_CUT(
             "the cut at which transactions are whole does not fit the backup",
             "Add --at-cut to end at the cut wherever possible, or --newest-records to take all saved records, which can split any of the last transactions."),
-    LOST_HISTORY("some partitions cannot return as they were at the cut", "Choose a later time."),
+    LOST_HISTORY("some partitions cannot return as they were at the cut", "Choose another time."),
+    DELAYED_UPLOADS(
+            "some partitions would end before the cut, and so could lack parts of its transactions",
+            "Add --at-cut to restore what the store has of them, or choose an earlier time."),
     EXPIRED(
             "retention would delete restored records at once",
             "Add --keep-expired to set retention.ms=-1 on these topics, or --drop-expired to let the records go."),

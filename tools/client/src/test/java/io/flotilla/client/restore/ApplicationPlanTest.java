@@ -3,10 +3,12 @@ package io.flotilla.client.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.restore.Application.ResetPolicy;
 import io.flotilla.client.restore.ApplicationPlan.Copy;
 import io.flotilla.client.restore.ApplicationPlan.LiveTopic;
 import io.flotilla.client.restore.ApplicationPlan.Start;
 import io.flotilla.wire.message.DescribeCutResponse;
+import io.flotilla.wire.message.StartRuns;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +31,9 @@ final class ApplicationPlanTest {
     private final Map<String, LiveTopic> topicsNow = new HashMap<>();
     private Map<TopicPartition, Long> offsetsNow = new HashMap<>(Map.of(INPUT, 30L));
 
+    private long endThen = 25;
+    private ResetPolicy resetPolicy;
+
     @BeforeEach
     void describe() {
         hadTopic("in", true);
@@ -48,6 +53,7 @@ final class ApplicationPlanTest {
                 .partitions(1)
                 .covered(covered)
                 .startOffsets(covered ? List.of(10L) : List.of())
+                .stableOffsets(covered ? List.of(endThen) : List.of())
                 .build());
     }
 
@@ -56,12 +62,12 @@ final class ApplicationPlanTest {
     }
 
     private void hasTopic(String name, long start, long end) {
-        topicsNow.put(name, new LiveTopic(id(name), List.of(start), List.of(end)));
+        topicsNow.put(name, new LiveTopic(id(name), List.of(start), List.of(end), StartRuns.NONE));
     }
 
     private ApplicationPlan plan() {
         return new ApplicationPlan(
-                new Application("app", "new", outputs),
+                new Application("app", "new", outputs, resetPolicy),
                 DescribeCutResponse.builder()
                         .topics(topicsThen)
                         .offsets(offsetsThen)
@@ -100,11 +106,12 @@ final class ApplicationPlanTest {
     }
 
     @Test
-    void partitionsWithoutAnOffsetBeginWhereTheyBeganAtTheCut() {
+    void partitionsThatWereEmptyAtTheCutBeginAtTheirFirstRecord() {
+        endThen = 10;
         hadTopic("quiet", true);
         hasTopic("quiet", 10, 15);
         hasTopic("newer", 0, 5);
-        topicsNow.put("in", new LiveTopic(id("in"), List.of(10L, 0L), List.of(40L, 5L)));
+        topicsNow.put("in", new LiveTopic(id("in"), List.of(10L, 0L), List.of(40L, 5L), StartRuns.NONE));
         offsetsNow.put(new TopicPartition("quiet", 0), 15L);
         offsetsNow.put(new TopicPartition("newer", 0), 5L);
 
@@ -116,6 +123,50 @@ final class ApplicationPlanTest {
 
         hasTopic("quiet", 11, 15);
         assertThat(plan().lostInput).singleElement().asString().contains("quiet-0 no longer has offsets 10 to 10");
+    }
+
+    /** The output had records from 10 to 25 and no offset at the cut. */
+    private Start startInOutput() {
+        return plan().ownInputs.get(new TopicPartition("out2", 0));
+    }
+
+    @Test
+    void historyThatTheOldGroupNeverReadStaysUnread() {
+        TopicPartition second = new TopicPartition("in", 1);
+        topicsThen.set(
+                0, new DescribeCutResponse.Topic("in", id("in"), 2, true, false, List.of(10L, 0L), List.of(25L, 100L)));
+        topicsNow.put("in", new LiveTopic(id("in"), List.of(10L, 0L), List.of(40L, 103L), StartRuns.NONE));
+
+        assertThat(plan().inputs).containsEntry(second, new Start(100, ""));
+        assertThat(plan().unread).containsExactly(second);
+        assertThat(plan().undecided).isEmpty();
+
+        hadTopic("app-sums-changelog", true);
+        assertThat(plan().undecided).containsExactly(second);
+        resetPolicy = ResetPolicy.EARLIEST;
+        assertThat(plan().inputs).containsEntry(second, new Start(0, ""));
+    }
+
+    @Test
+    void onlyTheResetPolicyTellsWhereALaterFirstCommitBegan() {
+        TopicPartition output = new TopicPartition("out", 0);
+        offsetsNow.put(output, 30L);
+        assertThat(plan().undecided).containsExactly(output);
+
+        resetPolicy = ResetPolicy.EARLIEST;
+        assertThat(startInOutput().offset()).isEqualTo(10);
+        resetPolicy = ResetPolicy.LATEST;
+        assertThat(startInOutput().offset()).isEqualTo(25);
+        assertThat(plan().undecided).isEmpty();
+    }
+
+    @Test
+    void theOldGroupsStartCoversRecordsFromBeforeTheCut() {
+        offsetsNow.put(new TopicPartition("out", 0), 30L);
+        topicsNow.put("out", new LiveTopic(id("out"), List.of(10L), List.of(30L), StartRuns.from(0)));
+
+        assertThat(startInOutput().offset()).isEqualTo(10);
+        assertThat(plan().undecided).isEmpty();
     }
 
     @Test
@@ -138,7 +189,7 @@ final class ApplicationPlanTest {
         hasTopic("in", 10, 19);
         assertThat(plan().lostInput).singleElement().asString().contains("ends at offset 19");
 
-        topicsNow.put("in", new LiveTopic(id("other"), List.of(0L), List.of(40L)));
+        topicsNow.put("in", new LiveTopic(id("other"), List.of(0L), List.of(40L), StartRuns.NONE));
         assertThat(plan().lostInput).containsExactly("input in was deleted after the cut");
     }
 
@@ -158,7 +209,7 @@ final class ApplicationPlanTest {
     @Test
     void refusesWhatIsNoApplicationAtTheCut() {
         outputs.put("typo", "typo2");
-        assertThat(plan().refusals).containsExactly("output typo did not exist at the cut");
+        assertThat(plan().refusals).containsExactly("output typo did not exist at the cut, or you may not describe it");
 
         outputs.clear();
         assertThat(plan().refusals).singleElement().asString().contains("--output");
