@@ -73,8 +73,8 @@ final class RandomChanges {
                     new UUID(1, random.nextInt(3)),
                     1 + random.nextInt(3),
                     List.of(random.nextLong(100)),
-                    new UUID(2, 2),
-                    1_000);
+                    new UUID(2, random.nextInt(3)),
+                    random.nextLong(1_000));
         }
         TopicInfo recovered = state.topicsByName.get("topic." + random.nextInt(100));
         if (recovered != null) {

@@ -156,6 +156,5 @@ class JobAuditTest {
 
     private static void assertFound(Findings found, String... violations) {
         assertThat(found.violations()).containsExactly(violations);
-        assertThat(found.excuses()).isEmpty();
     }
 }

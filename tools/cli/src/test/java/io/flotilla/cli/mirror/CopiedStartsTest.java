@@ -142,6 +142,12 @@ final class CopiedStartsTest {
                 () -> join(standby.admin().listGroups().all()).size() == JOBS + 2);
         assertThat(poolBytes(standby)).isLessThan(MAX_POOL_BYTES);
         awaitLastRecord(standby);
+        Await.until("the copied offsets are safe", () -> {
+            String status = must(standby, "mirror status primary");
+            return status.contains("last copied")
+                    && !status.contains("unknown time")
+                    && !status.contains("also repeats");
+        });
         stop(primary);
 
         must(standby, "mirror failover primary --yes");
