@@ -10,9 +10,6 @@ import java.nio.channels.FileChannel;
  * deleted.
  */
 public interface FileHandle extends Closeable {
-    /** The unit of {@linkplain #setDirect direct writes}. */
-    int PAGE_BYTES = 4096;
-
     /**
      * Reads at a position until the buffer is full or the file ends.
      *
@@ -42,17 +39,6 @@ public interface FileHandle extends Closeable {
      * have to read first. For the writing thread.
      */
     default void evict(long from, long to) {}
-
-    /** The size from which a write that is about to be synced costs less if it is direct; {@link Integer#MAX_VALUE} if none does. */
-    default int minDirectBytes() {
-        return Integer.MAX_VALUE;
-    }
-
-    /**
-     * Whether the following writes bypass the page cache where they can. Such a write must cover whole pages, and is durable only after a
-     * {@link #sync}, like any other. For the writing thread.
-     */
-    default void setDirect(boolean direct) {}
 
     /** The operating system's own handle, for what is sent from the file without a copy; null if this is none of its files. */
     default FileChannel channel() {

@@ -278,14 +278,11 @@ public final class JdkFileSystem implements FileSystem {
         /** Where the channel stands, as its writer left it: appends need not say where they go, which is a system call each. */
         private long writtenTo;
 
-        private final DirectWrites directWrites;
-        private boolean direct;
         private long evictedTo;
 
         Handle(Path file, FileChannel channel) {
             this.file = file;
             this.channel = channel;
-            this.directWrites = new DirectWrites(file, channel);
         }
 
         @Override
@@ -301,9 +298,6 @@ public final class JdkFileSystem implements FileSystem {
 
         @Override
         public void write(ByteBuffer[] sources, int count, long position) throws IOException {
-            if (direct && directWrites.tryWrite(sources, count, position)) {
-                return;
-            }
             long at = writtenTo;
             // Until all is written, where the channel stands is not known.
             writtenTo = UNKNOWN;
@@ -357,16 +351,6 @@ public final class JdkFileSystem implements FileSystem {
                 Linux.evict(channel, from, end - from);
                 evictedTo = end;
             }
-        }
-
-        @Override
-        public int minDirectBytes() {
-            return directWrites.minBytes();
-        }
-
-        @Override
-        public void setDirect(boolean isDirect) {
-            direct = isDirect;
         }
 
         @Override

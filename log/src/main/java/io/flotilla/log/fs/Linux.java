@@ -13,7 +13,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.nio.channels.FileChannel;
-import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,40 +22,32 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Linux {
-    /** The only constant here that differs between the supported processors; 0 on others. */
-    private static final int O_DIRECT =
-            Map.of("amd64", 0x4000, "aarch64", 0x10000).getOrDefault(System.getProperty("os.arch"), 0);
-
-    private static final int F_SETFL = 4;
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int PRIO_PROCESS = 0;
     private static final int RUSAGE_THREAD = 1;
     private static final long RUSAGE_BYTES = 144;
     private static final long RU_INBLOCK_OFFSET = 88;
 
-    static final boolean IS_AVAILABLE = System.getProperty("os.name").equals("Linux")
-            && O_DIRECT != 0
+    private static final boolean IS_AVAILABLE = System.getProperty("os.name").equals("Linux")
+            // These share the constants and layouts above.
+            && Set.of("amd64", "aarch64").contains(System.getProperty("os.arch"))
             && Linux.class.getModule().isNativeAccessEnabled()
             && FileChannel.class.getModule().isOpen("sun.nio.ch", Linux.class.getModule());
 
     /** Linking takes tens of milliseconds, so it waits for the first call. */
     private static final class Calls {
-        static final MethodHandle FADVISE = link("posix_fadvise", returnsInt(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
-        static final MethodHandle FCNTL =
-                link("fcntl", returnsInt(JAVA_INT, JAVA_INT, JAVA_INT), Linker.Option.firstVariadicArg(2));
-        static final MethodHandle GETRUSAGE = link("getrusage", returnsInt(JAVA_INT, ADDRESS));
-        static final MethodHandle GETPRIORITY = link("getpriority", returnsInt(JAVA_INT, JAVA_INT));
-        static final MethodHandle SETPRIORITY = link("setpriority", returnsInt(JAVA_INT, JAVA_INT, JAVA_INT));
+        static final MethodHandle FADVISE = link("posix_fadvise", JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
+        static final MethodHandle GETRUSAGE = link("getrusage", JAVA_INT, ADDRESS);
+        static final MethodHandle GETPRIORITY = link("getpriority", JAVA_INT, JAVA_INT);
+        static final MethodHandle SETPRIORITY = link("setpriority", JAVA_INT, JAVA_INT, JAVA_INT);
         static final MethodHandle DESCRIPTOR = findDescriptor();
 
-        private static FunctionDescriptor returnsInt(MemoryLayout... arguments) {
-            return FunctionDescriptor.of(JAVA_INT, arguments);
-        }
-
+        /** Links a function of the C library that returns an int. */
         @SuppressWarnings("restricted")
-        private static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options) {
+        private static MethodHandle link(String name, MemoryLayout... arguments) {
             Linker linker = Linker.nativeLinker();
-            return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
+            return linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(JAVA_INT, arguments));
         }
 
         /** The JDK has no public way to a channel's descriptor. Opening the path again could find another file. */
@@ -82,16 +74,10 @@ public final class Linux {
 
     /** Drops the clean pages that lie wholly within a range of a file. No other thread may close the channel meanwhile. */
     static void evict(FileChannel file, long position, long count) {
-        succeeds(() -> (int) Calls.FADVISE.invokeExact(descriptor(file), position, count, POSIX_FADV_DONTNEED));
-    }
-
-    /**
-     * Turns O_DIRECT on or off, and clears the file's other status flags. No other thread may close the channel meanwhile.
-     *
-     * @return false if the file system refuses, or the channel is closed
-     */
-    static boolean setDirect(FileChannel file, boolean direct) {
-        return succeeds(() -> (int) Calls.FCNTL.invokeExact(descriptor(file), F_SETFL, direct ? O_DIRECT : 0));
+        succeeds(() -> {
+            int descriptor = (int) Calls.DESCRIPTOR.invoke(file);
+            return (int) Calls.FADVISE.invokeExact(descriptor, position, count, POSIX_FADV_DONTNEED);
+        });
     }
 
     /** How many blocks the calling thread has read from disks since it began; 0 if that is unknown. */
@@ -114,10 +100,6 @@ public final class Linux {
             int nice = (int) Calls.GETPRIORITY.invokeExact(PRIO_PROCESS, thread);
             return (int) Calls.SETPRIORITY.invokeExact(PRIO_PROCESS, thread, nice + increment);
         });
-    }
-
-    private static int descriptor(FileChannel file) throws Throwable {
-        return (int) Calls.DESCRIPTOR.invoke(file);
     }
 
     private static boolean succeeds(Call call) {

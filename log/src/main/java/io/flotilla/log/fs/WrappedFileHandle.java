@@ -34,16 +34,6 @@ public abstract class WrappedFileHandle implements FileHandle {
     }
 
     @Override
-    public int minDirectBytes() {
-        return handle.minDirectBytes();
-    }
-
-    @Override
-    public void setDirect(boolean direct) {
-        handle.setDirect(direct);
-    }
-
-    @Override
     public FileChannel channel() {
         return handle.channel();
     }

@@ -15,7 +15,7 @@ import java.util.List;
 /** Appends that follow each other in a segment and become one gathering write. Touched by the flushing thread only. */
 final class AppendGroup {
     private static final int MOST_BUFFERS = 512;
-    private static final int PAGE_BYTES = FileHandle.PAGE_BYTES;
+    private static final int PAGE_BYTES = 4096;
 
     /**
      * One of them; it holds a reference to the bytes.
@@ -118,18 +118,10 @@ final class AppendGroup {
         }
     }
 
-    /**
-     * Writes all to the segment's file, once.
-     *
-     * @param direct whether to bypass the page cache
-     */
-    void write(FileHandle handle, boolean direct) throws IOException {
+    /** Writes all to the segment's file, once. */
+    void write(FileHandle handle) throws IOException {
         try {
-            if (direct) {
-                UnreadPages.writeDirect(handle, buffers, bufferCount, first().position(), last().end());
-            } else {
-                handle.write(buffers, bufferCount, first().position());
-            }
+            handle.write(buffers, bufferCount, first().position());
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
@@ -143,7 +135,7 @@ final class AppendGroup {
         for (int i = 0; i < bufferCount; i++) {
             buffers[i].mark();
         }
-        write(handle, false);
+        write(handle);
         for (int i = 0; i < bufferCount; i++) {
             buffers[i].reset();
         }

@@ -1,6 +1,5 @@
 package io.flotilla.log.write;
 
-import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.loop.LazyExecutor;
 import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.write.AppendGroup.Append;
@@ -61,11 +60,7 @@ final class AppendWriter {
         if (file.unsyncedBytes() == 0) {
             unsyncedStart = first.start();
         }
-        FileHandle handle = file.openToAppend(first.segment().baseOffset(), first.position());
-        // A direct write waits for the disk, which write caching is there to avoid. It would also overtake unsynced
-        // pages.
-        boolean mayBeDirect = !caching && file.unsyncedBytes() == 0;
-        group.write(handle, mayBeDirect && file.unread.bypassesCache(handle, group.bytes()));
+        group.write(file.openToAppend(first.segment().baseOffset(), first.position()));
         file.addUnsynced(group);
         unsyncedEntries += group.entries();
         lastWritten = group.lastComplete(lastWritten);

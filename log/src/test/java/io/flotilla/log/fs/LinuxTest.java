@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
         value = OS.LINUX,
         architectures = {"amd64", "aarch64"})
 class LinuxTest {
-    /** More than the buffer of a direct write, and whole folios of any size up to 2 MiB. */
+    private static final int PAGE_BYTES = 4096;
+
+    /** Whole folios of any size up to 2 MiB. */
     private static final int BYTES = 4 << 20;
 
     private final byte[] content = new byte[BYTES];
@@ -45,20 +47,16 @@ class LinuxTest {
         handle.close();
     }
 
-    private void write(int from, int to) throws IOException {
-        int middle = from + (to - from) / 3;
-        ByteBuffer[] parts = {
-            ByteBuffer.wrap(content, from, middle - from), ByteBuffer.wrap(content, middle, to - middle)
-        };
-        handle.write(parts, parts.length, from);
+    private void write(int bytes) throws IOException {
+        handle.write(new ByteBuffer[] {ByteBuffer.wrap(content, 0, bytes)}, 1, 0);
     }
 
     private long cachedBytes() throws IOException {
         try (FileChannel channel = FileChannel.open(file);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment mapped = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
-            return FileHandle.PAGE_BYTES
-                    * LongStream.iterate(0, at -> at < mapped.byteSize(), at -> at + FileHandle.PAGE_BYTES)
+            return PAGE_BYTES
+                    * LongStream.iterate(0, at -> at < mapped.byteSize(), at -> at + PAGE_BYTES)
                             .filter(at -> mapped.asSlice(at, 1).isLoaded())
                             .count();
         }
@@ -66,7 +64,7 @@ class LinuxTest {
 
     @Test
     void evictionDropsSyncedPagesAndAReadNoticesTheDisk() throws IOException {
-        write(0, BYTES);
+        write(BYTES);
         handle.sync();
         handle.evict(0, BYTES);
         assertThat(cachedBytes()).isZero();
@@ -79,7 +77,7 @@ class LinuxTest {
     /** The file stays unsynced, so it cannot leave the page cache by itself. */
     @Test
     void aCachedFileNeedsNoDisk() throws IOException {
-        write(0, BYTES);
+        write(BYTES);
         // Loading classes may read the disk.
         Linux.blocksRead();
         assertThat(file).hasBinaryContent(content);
@@ -92,34 +90,10 @@ class LinuxTest {
     /** The kernel itself drops a partial page if the range ends with the file. */
     @Test
     void evictionKeepsThePageOfTheNextAppend() throws IOException {
-        write(0, BYTES - 100);
+        write(BYTES - 100);
         handle.sync();
         handle.evict(0, BYTES - 100);
 
         assertThat(cachedBytes()).isBetween(1L, BYTES / 2L);
-    }
-
-    @Test
-    void aDirectWriteBypassesThePageCacheAndTheNextWriteNeedsNoAlignment() throws IOException {
-        assertThat(handle.minDirectBytes()).isLessThan(BYTES);
-        handle.setDirect(true);
-        write(0, BYTES - FileHandle.PAGE_BYTES);
-        handle.setDirect(false);
-        assertThat(cachedBytes()).isZero();
-
-        write(BYTES - FileHandle.PAGE_BYTES, BYTES - 1);
-        write(BYTES - 1, BYTES);
-        assertThat(file).hasBinaryContent(content);
-    }
-
-    /** An odd position fails as every write does on a disk with larger blocks. */
-    @Test
-    void aRefusedDirectWriteGoesThroughThePageCache() throws IOException {
-        write(0, 1);
-        handle.setDirect(true);
-        write(1, BYTES);
-
-        assertThat(file).hasBinaryContent(content);
-        assertThat(handle.minDirectBytes()).isEqualTo(Integer.MAX_VALUE);
     }
 }

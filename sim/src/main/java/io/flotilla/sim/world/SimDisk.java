@@ -67,14 +67,7 @@ public final class SimDisk {
         this.world = world;
         this.directories = directories;
         this.random = world.newRandom();
-        mount(files);
-    }
-
-    private void mount(MemoryFileSystem volume) {
-        files = volume;
         files.setFaults(this::before);
-        // Far below a real disk's threshold, because the simulated batches are small.
-        files.setMinDirectBytes(FileHandle.PAGE_BYTES);
     }
 
     /** Makes a new disk behave like one of Windows: it ignores case, and open files make renames fail. */
@@ -352,7 +345,8 @@ public final class SimDisk {
         MemoryFileSystem next = isEmpty ? new MemoryFileSystem() : earlier.remove(random.nextInt(earlier.size()));
         earlier.add(files);
         replacements++;
-        mount(next);
+        files = next;
+        files.setFaults(this::before);
         heal();
         return isEmpty ? "an empty disk" : "a disk again that it had before";
     }
@@ -373,7 +367,8 @@ public final class SimDisk {
     public void restore(MemoryFileSystem snapshot) {
         wasRestored = true;
         world.volumeRestored();
-        mount(snapshot.copy());
+        files = snapshot.copy();
+        files.setFaults(this::before);
         heal();
     }
 

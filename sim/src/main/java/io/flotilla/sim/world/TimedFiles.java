@@ -68,7 +68,6 @@ final class TimedFiles extends WrappedFileSystem {
     private final class Handle extends WrappedFileHandle {
         private final MemoryHandle file;
         private long unsyncedBytes;
-        private boolean direct;
 
         Handle(MemoryHandle file) {
             super(file);
@@ -81,17 +80,8 @@ final class TimedFiles extends WrappedFileSystem {
             for (int i = 0; i < count; i++) {
                 bytes += sources[i].remaining();
             }
-            // A direct write repeats the start of its first page. So does the kernel for any other, which costs nothing
-            // here.
-            long repeated = direct ? size() - position : 0;
             handle.write(sources, count, position);
-            unsyncedBytes += Math.max(0, bytes - repeated);
-        }
-
-        @Override
-        public void setDirect(boolean isDirect) {
-            direct = isDirect;
-            handle.setDirect(isDirect);
+            unsyncedBytes += bytes;
         }
 
         /** An append checks the size of a segment that it reopens, so this failure is a failed write. */

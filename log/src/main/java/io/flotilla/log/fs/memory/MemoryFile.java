@@ -16,7 +16,7 @@ final class MemoryFile {
     private static final int SECTOR = 512;
 
     /** A write, or with null bytes a truncation to the position, that is not durable yet. */
-    private record Change(long position, byte[] bytes, boolean direct) {}
+    private record Change(long position, byte[] bytes) {}
 
     /** Bytes that grow as needed; those beyond the size are zero. */
     private static final class Content {
@@ -46,7 +46,7 @@ final class MemoryFile {
     /** Numbers of pages that the disk does not give any more. */
     private final Set<Long> spoilt = new HashSet<>();
 
-    /** Numbers of pages that were evicted or written directly, and not read since. */
+    /** Numbers of pages that were evicted, and not read since. */
     private final BitSet uncached = new BitSet();
 
     private Content visible = new Content();
@@ -108,18 +108,13 @@ final class MemoryFile {
     }
 
     /** A disk puts a good page in the place of a bad one when it is written whole; before a part is written, it is read. */
-    void write(byte[] bytes, long position, boolean direct) throws IOException {
+    void write(byte[] bytes, long position) throws IOException {
         long end = position + bytes.length;
         spoilt.removeIf(page -> page * PAGE >= position && (page + 1) * PAGE <= end);
         requireReadable(position, end);
         visible.write(position, bytes, 0, bytes.length);
-        if (direct) {
-            evict(position, end);
-        } else {
-            load(position, end);
-        }
-        // Also a direct write stays pending: the disk has a cache of its own, and the file's size is not durable.
-        pending.add(new Change(position, bytes, direct));
+        load(position, end);
+        pending.add(new Change(position, bytes));
     }
 
     /** What is written from the beginning of a page on after this is in a page of its own. */
@@ -130,7 +125,7 @@ final class MemoryFile {
         }
         load(size, Math.max(size, visible.size));
         visible.truncate(size);
-        pending.add(new Change(size, null, false));
+        pending.add(new Change(size, null));
     }
 
     /** How many changes it has had. */
@@ -169,16 +164,6 @@ final class MemoryFile {
         if (inOrder && mood >= 2 && !pending.isEmpty()) {
             int end = random.nextInt((int) (pending.get(0).position() / SECTOR), kept.length);
             Arrays.setAll(kept, sector -> sector < end ? pending.size() : 0);
-        }
-        for (int i = 0; i < pending.size(); i++) {
-            Change change = pending.get(i);
-            if (change.direct() && random.nextBoolean()) {
-                // It has overtaken the page cache, however orderly the disk is.
-                long end = change.position() + change.bytes().length;
-                for (int sector = (int) (change.position() / SECTOR); sector < end / SECTOR; sector++) {
-                    kept[sector] = Math.max(kept[sector], i + 1);
-                }
-            }
         }
         for (int i = 0; i < pending.size(); i++) {
             apply(pending.get(i), i, kept);

@@ -103,8 +103,6 @@ public final class MemoryFileSystem implements FileSystem {
     private Faults faults = Faults.none();
     private long capacity = Long.MAX_VALUE;
     private long bytesRead;
-    private int minDirectBytes = Integer.MAX_VALUE;
-    private long directWrites;
     private LongSupplier clock = () -> Long.MAX_VALUE;
     /** Counts power losses and crashes: handles and locks of an earlier life are void. */
     private int life;
@@ -124,16 +122,6 @@ public final class MemoryFileSystem implements FileSystem {
     /** The bytes that all reads have returned so far. */
     public synchronized long bytesRead() {
         return bytesRead;
-    }
-
-    /** Takes {@linkplain FileHandle#setDirect direct writes} from this size on; at first it takes none. */
-    public synchronized void setMinDirectBytes(int bytes) {
-        minDirectBytes = bytes;
-    }
-
-    /** How many writes have bypassed the page cache. */
-    public synchronized long directWrites() {
-        return directWrites;
     }
 
     /** Bytes of a file that are in the page cache, which has no limit and outlives a power loss. */
@@ -448,7 +436,6 @@ public final class MemoryFileSystem implements FileSystem {
         private final Access access;
         private final int openedIn = life;
         private boolean closed;
-        private boolean direct;
 
         Handle(Path path, MemoryFile file, Access access) {
             this.path = path;
@@ -496,13 +483,8 @@ public final class MemoryFileSystem implements FileSystem {
                 for (int i = 0; i < count; i++) {
                     all.put(sources[i]);
                 }
-                file.write(all.array(), position, direct);
+                file.write(all.array(), position);
                 file.modifiedMs = clock.getAsLong();
-                if (direct) {
-                    assert position % PAGE_BYTES == 0 && length % PAGE_BYTES == 0
-                            : "A direct write of " + length + " bytes at " + position;
-                    directWrites++;
-                }
             }
         }
 
@@ -518,18 +500,6 @@ public final class MemoryFileSystem implements FileSystem {
             synchronized (MemoryFileSystem.this) {
                 file.evict(from, to);
             }
-        }
-
-        @Override
-        public int minDirectBytes() {
-            synchronized (MemoryFileSystem.this) {
-                return minDirectBytes;
-            }
-        }
-
-        @Override
-        public void setDirect(boolean isDirect) {
-            direct = isDirect;
         }
 
         @Override
