@@ -32,7 +32,6 @@ final class DeadLetterCheck {
     private final SimClient client;
     private final Directory directory;
     private final Partition partition;
-    private final boolean copies;
     private final Oracle oracle;
     private final Function<Partition, ShareLedger> ledgers;
 
@@ -41,6 +40,7 @@ final class DeadLetterCheck {
     private final Queue<Due> due = new ArrayDeque<>();
 
     private long position;
+    private boolean requiresCopies;
 
     private record Origin(Partition partition, long offset) {}
 
@@ -51,13 +51,11 @@ final class DeadLetterCheck {
             SimClient client,
             int brokers,
             Partition partition,
-            boolean copies,
             Oracle oracle,
             Function<Partition, ShareLedger> ledgers) {
         this.client = client;
         this.directory = new Directory(client, brokers);
         this.partition = partition;
-        this.copies = copies;
         this.oracle = oracle;
         this.ledgers = ledgers;
     }
@@ -102,6 +100,11 @@ final class DeadLetterCheck {
         });
     }
 
+    /** From now on, a letter must hold a copy of its job, unless the source has deleted that. */
+    void requireCopies() {
+        requiresCopies = true;
+    }
+
     private void read(Record letter) {
         Partition source = new Partition(header(letter, "topic"), Integer.parseInt(header(letter, "partition")));
         Origin origin = new Origin(source, Long.parseLong(header(letter, "offset")));
@@ -111,7 +114,7 @@ final class DeadLetterCheck {
         }
         boolean whole =
                 letter.headers().stream().anyMatch(header -> header.key().equals(DeadLetterHeaders.HEADER_COUNT));
-        if (copies && !whole && origin.offset() >= oracle.logStart(source)) {
+        if (requiresCopies && !whole && origin.offset() >= oracle.logStart(source)) {
             fail(origin, "has a dead letter without a whole copy");
         }
     }

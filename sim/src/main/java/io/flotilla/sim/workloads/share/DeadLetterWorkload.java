@@ -32,6 +32,7 @@ public final class DeadLetterWorkload implements Workload {
     private static final String MAX_BYTES = "max.message.bytes";
     private static final String TOPIC_NAME = "errors.deadletterqueue.topic.name";
     private static final String COPY = "errors.deadletterqueue.copy.record.enable";
+    private static final int FITS_EVERY_COPY_BYTES = 9_600;
     private static final int LOOK_MS = 200;
     private static final int TIMEOUT_MS = 2_000;
     private static final int CLOSES_ONE_IN = 60;
@@ -61,8 +62,8 @@ public final class DeadLetterWorkload implements Workload {
         this.random = client.process().newGenerator();
         this.copies = random.nextInt(4) > 0;
         this.checks = IntStream.range(0, partitions)
-                .mapToObj(i -> new DeadLetterCheck(
-                        client, cluster.size(), new Partition(TOPIC, i), copies, oracle, group::ledger))
+                .mapToObj(i ->
+                        new DeadLetterCheck(client, cluster.size(), new Partition(TOPIC, i), oracle, group::ledger))
                 .toList();
         group.onDiscarded(
                 (source, offset) -> checks.get(source.number() % partitions).require(source, offset));
@@ -72,7 +73,8 @@ public final class DeadLetterWorkload implements Workload {
     public static List<CreateTopicsRequest.Config> configs(RandomGenerator random) {
         return List.of(
                 new CreateTopicsRequest.Config(ENABLE, "true"),
-                new CreateTopicsRequest.Config(MAX_BYTES, String.valueOf(600 << (2 * random.nextInt(3)))));
+                new CreateTopicsRequest.Config(
+                        MAX_BYTES, String.valueOf(FITS_EVERY_COPY_BYTES >> (4 - 2 * random.nextInt(3)))));
     }
 
     @Override
@@ -88,6 +90,13 @@ public final class DeadLetterWorkload implements Workload {
                         .groupConfigs(ShareWorkload.GROUP)
                         .containsKey(TOPIC_NAME));
         if (configured) {
+            // A copy that exceeds a lower limit rightly leaves a pointer.
+            Map<String, String> largest = Map.of(MAX_BYTES, String.valueOf(FITS_EVERY_COPY_BYTES));
+            if (copies
+                    && cluster.running().stream()
+                            .allMatch(broker -> has(broker.broker().image(), largest))) {
+                checks.forEach(DeadLetterCheck::requireCopies);
+            }
             group.start();
             checks.forEach(DeadLetterCheck::start);
             openOrClose();

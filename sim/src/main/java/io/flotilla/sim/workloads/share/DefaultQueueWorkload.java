@@ -22,7 +22,8 @@ public final class DefaultQueueWorkload implements Workload {
     public DefaultQueueWorkload(SimClient client, int brokers, ShareWorkload group, String topic, Oracle oracle) {
         Partition letters = new Partition(new BuiltInDeadLetterTopic(topic, ShareWorkload.GROUP).name(), 0);
         this.group = group;
-        this.check = new DeadLetterCheck(client, brokers, letters, /* copies= */ true, oracle, group::ledger);
+        this.check = new DeadLetterCheck(client, brokers, letters, oracle, group::ledger);
+        check.requireCopies();
         group.onDiscarded((source, offset) -> {
             if (!group.ledger(source).isRejected(offset)) {
                 exhausted++;
