@@ -1,6 +1,7 @@
 package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.properties.UnlistedTopicProperties;
+import io.flotilla.wire.message.RefusalPhrases;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,7 +19,7 @@ public final class ClosedTopic {
 
     /** Says that a topic is closed, and how to go on. */
     public static String refusal(String topic) {
-        return "Topic " + topic
-                + " is closed, because a standby has taken it over. Write to the standby, or run `flotilla mirror reopen` here";
+        return "Topic " + topic + " is closed " + RefusalPhrases.REFUSES_WRITES
+                + ", because a standby has taken it over. Write to the standby, or run `flotilla mirror reopen` here";
     }
 }

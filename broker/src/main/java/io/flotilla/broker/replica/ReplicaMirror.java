@@ -9,6 +9,7 @@ import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RaftEntryBatch;
 import io.flotilla.wire.record.RecordBatch;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ReplicaMirror {
-    /** The answer to writes before a promotion. Clients do not retry it. */
+    /** The answer to transaction markers before a promotion. Coordinators do not retry it. */
     static final ErrorCode READ_ONLY = ErrorCode.POLICY_VIOLATION;
 
     private final Replica replica;
@@ -97,7 +98,7 @@ public final class ReplicaMirror {
         return !opened;
     }
 
-    /** Why a leader refuses a producer's batch, or null. During a promotion producers retry, and so keep their records. */
+    /** Why a leader refuses a producer's batch, or null. Producers retry, and so keep their records. */
     public @Nullable ProduceResult refusal() {
         if (!isClosed() || !replica.isElected()) {
             return null;
@@ -114,10 +115,9 @@ public final class ReplicaMirror {
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     replica.name() + " is a mirror that is being promoted; it takes writes once that is done");
         }
-        return ProduceResult.failed(
-                READ_ONLY,
-                replica.name() + " is a read-only mirror. Write to its source, or run `flotilla mirror promote "
-                        + (known == null ? "LINK" : known.link()) + "` to open it for writes");
+        return ProduceResult.closed(replica.name() + " is a read-only mirror " + RefusalPhrases.REFUSES_WRITES
+                + ". Write to its source, or run `flotilla mirror promote " + (known == null ? "LINK" : known.link())
+                + "` to open it for writes");
     }
 
     /** Only a local transaction from before the topic became a mirror still gets its marker, and only until the copy begins. */

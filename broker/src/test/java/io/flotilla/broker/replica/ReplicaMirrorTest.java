@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
@@ -39,7 +40,7 @@ class ReplicaMirrorTest {
     void theMetadataClosesAPartitionAndOnlyACommittedPromotionOpensIt() {
         assertThat(write(1)).isEqualTo(NONE);
         assign(1, MirrorStage.MIRRORING);
-        assertThat(write(1)).isEqualTo(POLICY_VIOLATION);
+        assertReadOnly(1);
         append(COPYING);
         assign(1, MirrorStage.PROMOTED);
         assertThat(write(1)).isEqualTo(NOT_ENOUGH_REPLICAS);
@@ -55,7 +56,7 @@ class ReplicaMirrorTest {
         cluster.await(committed::isDone);
         assertThat(write(1)).isEqualTo(NONE);
         assign(2, MirrorStage.MIRRORING);
-        assertThat(write(1)).as("a mirror once more").isEqualTo(POLICY_VIOLATION);
+        assertReadOnly(1);
     }
 
     @Test
@@ -63,10 +64,10 @@ class ReplicaMirrorTest {
         assertThat(write(1)).isEqualTo(NONE);
         cluster.transfer(1, 2);
         append(COPYING);
-        assertThat(write(2)).isEqualTo(POLICY_VIOLATION);
+        assertReadOnly(2);
 
         cluster.transfer(2, 1);
-        assertThat(write(1)).isEqualTo(POLICY_VIOLATION);
+        assertReadOnly(1);
     }
 
     @Test
@@ -115,6 +116,12 @@ class ReplicaMirrorTest {
         cluster.replica(1)
                 .assignMirror(new MirrorTopic(
                         id, "link", "source", SOURCE_TOPIC, generation, stage, 1, List.of(), false, false));
+    }
+
+    private void assertReadOnly(int broker) {
+        ProduceResult result = cluster.produce(broker, Batches.of("local"));
+        assertThat(result.error()).isEqualTo(NOT_ENOUGH_REPLICAS);
+        assertThat(result.message()).contains("read-only mirror");
     }
 
     private ErrorCode write(int broker) {

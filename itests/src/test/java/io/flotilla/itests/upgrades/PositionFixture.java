@@ -1,7 +1,6 @@
 package io.flotilla.itests.upgrades;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.itests.harness.Await;
@@ -17,7 +16,6 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** What data directories hold from format version 9 on: a job in a built-in dead-letter topic, a closed topic, and positions with their terms. */
 record PositionFixture(Clients clients) {
@@ -47,8 +45,7 @@ record PositionFixture(Clients clients) {
         Cli cli = new Cli(clients);
         cli.out("group redrive " + WORKERS + " --yes");
         assertThat(Clients.values(clients.consumeAll(JOBS))).containsExactly("job", "job");
-        assertThatThrownBy(() -> clients.produce(new TopicPartition(CLOSED, 0), "late"))
-                .hasRootCauseInstanceOf(PolicyViolationException.class);
+        assertThat(cli.reading("late\n").failure("produce " + CLOSED)).contains("is closed");
     }
 
     static void assertStored(Path data) throws IOException {

@@ -12,6 +12,7 @@ import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
@@ -141,7 +142,8 @@ public final class Writer implements Workload {
             lane.epoch++;
             lane.sequence = 0;
             lane.unacknowledged.clear();
-        } else if (!error.isRetriable() && !(error == ErrorCode.POLICY_VIOLATION && mayRefuseWrites())) {
+        } else if (!error.isRetriable()
+                || (RefusalPhrases.refusesWrites(answer.errorMessage()) && !mayRefuseWrites())) {
             oracle.fail(track, "refuses sequence " + lane.sequence + " of " + client.name() + " with " + lane.trouble);
         }
     }

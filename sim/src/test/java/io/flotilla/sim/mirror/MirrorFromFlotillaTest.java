@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.produce.Acks;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -41,7 +40,7 @@ class MirrorFromFlotillaTest extends MirrorScenario {
     void theOldClusterMirrorsBackAndTakesOverAgain() {
         alter(OLD, "back", CREATE);
         awaitReport(List.of(OLD), report -> report.copiedOffset() == 3);
-        assertThat(produce(OLD, plain("refused")).errorCode()).isEqualTo(ErrorCode.POLICY_VIOLATION.code());
+        assertThat(produce(OLD, plain("refused")).errorMessage()).contains("read-only mirror");
         alter(OLD, "back", PROMOTE);
         awaitReport(List.of(OLD), report -> report.state() == PROMOTED);
         produce(OLD, idempotent(7, 0, "d"));

@@ -88,7 +88,7 @@ class MirrorFromKafkaTest extends MirrorScenario {
         source.append(transactional(8, 1, "open"));
         mirrorUpTo(4);
         ProduceResponse.Partition refused = produce(leader(STANDBY), idempotent(7, 0, "local"));
-        assertThat(refused.errorCode()).isEqualTo(ErrorCode.POLICY_VIOLATION.code());
+        assertThat(refused.errorCode()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS.code());
         assertThat(refused.errorMessage()).contains("flotilla mirror promote kafka");
         WriteTxnMarkersRequest commit = new WriteTxnMarkersRequest(List.of(WriteTxnMarkersRequest.Marker.builder()
                 .producerId(8)
@@ -117,7 +117,7 @@ class MirrorFromKafkaTest extends MirrorScenario {
         ScriptedProducer producer = new ScriptedProducer(cluster);
         cluster.runUntil(() -> producer.init() == ErrorCode.NONE);
 
-        assertThat(cluster.await(producer.produce(leader(STANDBY), 12, 0))).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(cluster.await(producer.produce(leader(STANDBY), 12, 0))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
         assertThat(producer.describe().topics()).isEmpty();
     }
 

@@ -10,7 +10,6 @@ import io.flotilla.sim.Seeds;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimWorld;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.RestoreTopicRequest;
@@ -224,7 +223,7 @@ class MirrorOperationsTest extends MirrorScenario {
                 () -> STANDBY.stream().allMatch(id -> cluster.broker(id).isReady()));
         forceRecovery(survivor);
 
-        assertThat(produce(leader(STANDBY), plain("local")).errorCode()).isEqualTo(ErrorCode.POLICY_VIOLATION.code());
+        assertThat(produce(leader(STANDBY), plain("local")).errorMessage()).contains("read-only mirror");
         source.append(plain("c"));
         awaitCopied(4);
         assertThat(readCommitted(leader(STANDBY))).containsExactly("0=a", "1=b", "3=c");

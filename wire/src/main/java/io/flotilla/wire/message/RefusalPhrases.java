@@ -1,6 +1,7 @@
 package io.flotilla.wire.message;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of error messages by which Flotilla's tools tell apart refusals that have one Kafka error code. Released brokers send these
@@ -20,5 +21,13 @@ public final class RefusalPhrases {
     /** In such a violation, before the rule's limit on bytes. */
     public static final String TOTAL_SIZE = "total-size is";
 
+    /** In a NOT_ENOUGH_REPLICAS from a closed topic or a mirror, which lasts until an operator opens the topic. */
+    public static final String REFUSES_WRITES = "and refuses writes";
+
     private RefusalPhrases() {}
+
+    /** Whether the error message of a produce says that its topic is closed or a mirror. */
+    public static boolean refusesWrites(@Nullable String message) {
+        return message != null && message.contains(REFUSES_WRITES);
+    }
 }

@@ -3,6 +3,7 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.config.ClosedTopic;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.SchemasTopic;
@@ -30,6 +31,7 @@ import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordProbe;
@@ -40,6 +42,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Produce (0), versions 3 to 13: appends one batch to each partition. Whatever {@code acks} says, a record is acknowledged
@@ -49,6 +53,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * once its coordinator agrees; from v12 on it also adds the partition to the transaction (KIP-890).
  */
 public final class ProduceHandler implements Handler<ProduceRequest, ProduceResponse> {
+    private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
+
     /** As Kafka has it: internal topics are written to by brokers, and by tools that say they know what they do. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
@@ -56,12 +62,14 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
     private final VerifiedAppends transactions;
     private final CheckedAppends checks;
     private final Clock clock;
+    private final LogThrottle logThrottle;
 
     public ProduceHandler(Partitions partitions, VerifiedAppends transactions, CheckedAppends checks, Clock clock) {
         this.checks = checks;
         this.transactions = transactions;
         this.partitions = partitions;
         this.clock = clock;
+        this.logThrottle = new LogThrottle(clock);
     }
 
     @Override
@@ -107,15 +115,13 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         }
     }
 
-    /** Returns why no producer may write to a topic, or null. Clients retry neither error. */
+    /** Returns why no producer may write to a topic, or null. */
     private static ProduceResult refusal(MetadataImage image, TopicInfo topic) {
         if (image.isReserved(topic)) {
             return ProduceResult.failed(
                     ErrorCode.INVALID_TOPIC_EXCEPTION, SchemasTopic.RESERVED + "; use its REST API");
         }
-        return ClosedTopic.isClosed(topic.configs())
-                ? ProduceResult.failed(ErrorCode.POLICY_VIOLATION, ClosedTopic.refusal(topic.name()))
-                : null;
+        return ClosedTopic.isClosed(topic.configs()) ? ProduceResult.closed(ClosedTopic.refusal(topic.name())) : null;
     }
 
     private void produce(
@@ -363,8 +369,16 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                         if (info != null) {
                             context.usage().refused(info.id(), error, now);
                         }
+                        logIfClosed(results[slot]);
                     }
                 }
+            }
+        }
+
+        /** Most applications see only a time-out, and librdkafka never shows the message. */
+        private void logIfClosed(ProduceResult result) {
+            if (RefusalPhrases.refusesWrites(result.message())) {
+                logThrottle.log(LOG.atWarn(), "Refused a batch from {}: {}", context.clientAddress(), result.message());
             }
         }
 

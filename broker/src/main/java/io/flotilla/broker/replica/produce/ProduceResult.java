@@ -35,4 +35,14 @@ public record ProduceResult(
         ErrorCode error = ErrorCode.of(check.fault().kafkaCode());
         return new ProduceResult(error, -1, -1, -1, check.reason(), check.records());
     }
+
+    /**
+     * The answer of a topic that takes no writes until an operator opens it. It is retriable, because Kafka Connect and Streams can be
+     * set to skip a record after any other error. All clients retry this code, and none looks for another leader after it.
+     *
+     * @param message contains {@link io.flotilla.wire.message.RefusalPhrases#REFUSES_WRITES}
+     */
+    public static ProduceResult closed(String message) {
+        return failed(ErrorCode.NOT_ENOUGH_REPLICAS, message);
+    }
 }

@@ -6,11 +6,13 @@ import io.flotilla.check.Partition;
 import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.KeyedRecords;
+import io.flotilla.sim.world.Excuse;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -140,6 +142,11 @@ public final class TransactionalBatches {
         ErrorCode error = ErrorCode.of(answer.errorCode());
         if (!unacknowledged.contains(batch)) {
             return;
+        }
+        if (RefusalPhrases.refusesWrites(answer.errorMessage())
+                && !client.world().excuse(Excuse.CLOSED_PRIMARY, oracle.mayBeClosed())
+                && !client.world().excuse(Excuse.OUTLIVED_PRODUCER, oracle.hasOutlivedItsState(client))) {
+            client.world().fail(write.partition() + " must be open, but answers: " + answer.errorMessage(), null);
         }
         if (error == ErrorCode.NONE) {
             acknowledged(batch, answer.baseOffset());

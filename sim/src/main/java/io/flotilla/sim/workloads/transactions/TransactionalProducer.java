@@ -345,8 +345,6 @@ public final class TransactionalProducer {
         String text = transaction() + " in epoch " + epoch + ": " + request + " fails with " + error;
         client.world().note(text);
         if (!EXPECTED.contains(error)
-                && !client.world()
-                        .excuse(Excuse.CLOSED_PRIMARY, error == ErrorCode.POLICY_VIOLATION && oracle.mayBeClosed())
                 && !client.world().excuse(Excuse.OUTLIVED_PRODUCER, oracle.hasOutlivedItsState(client))) {
             client.world().fail(text + ", which a correct producer must never get", null);
         }

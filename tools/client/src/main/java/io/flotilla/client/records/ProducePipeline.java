@@ -9,6 +9,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.record.Compression;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -263,7 +264,7 @@ final class ProducePipeline implements AutoCloseable {
         for (PendingBatch batch : request.batches()) {
             ProduceResponse.Partition answer =
                     answers.getOrDefault(batch.partition, new ArrayDeque<>()).poll();
-            ErrorCode error = answer == null ? ErrorCode.NETWORK_EXCEPTION : ErrorCode.of(answer.errorCode());
+            ErrorCode error = answer == null ? ErrorCode.NETWORK_EXCEPTION : errorOf(answer);
             // A duplicate is what an earlier attempt wrote whose acknowledgement was lost.
             if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
                 acknowledge(batch);
@@ -271,6 +272,13 @@ final class ProducePipeline implements AutoCloseable {
                 refused(batch, error, answer == null ? null : answer.errorMessage());
             }
         }
+    }
+
+    /** Brokers ask applications to retry a closed topic or a mirror. A person wants the refusal at once, and nothing is in doubt. */
+    private static ErrorCode errorOf(ProduceResponse.Partition answer) {
+        return RefusalPhrases.refusesWrites(answer.errorMessage())
+                ? ErrorCode.POLICY_VIOLATION
+                : ErrorCode.of(answer.errorCode());
     }
 
     private void acknowledge(PendingBatch batch) {
