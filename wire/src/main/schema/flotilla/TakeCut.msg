@@ -7,6 +7,7 @@ request
                                    # since format version 10: 6 watch the commits, 7 ask the metadata leader for a last cut
   holdMs           int32 = 500 tag 0  # step 0: when the hold ends by itself
   defers           bool tag 1      # steps 1 and 2 answer before a majority confirms the leaders, and step 3 has their results
+  forLinks         bool tag 2      # since format version 10: the cut is for mirror links, and has only steps 0 to 3
 
 response
   errorCode        int16

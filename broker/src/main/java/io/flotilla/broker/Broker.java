@@ -13,6 +13,9 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.core.PeerAddresses;
 import io.flotilla.broker.core.Readiness;
 import io.flotilla.broker.core.Registration;
+import io.flotilla.broker.cut.CutLeader;
+import io.flotilla.broker.cut.CutParticipant;
+import io.flotilla.broker.cut.OffsetReader;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
@@ -21,6 +24,7 @@ import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.features.cluster.BalanceComponent;
 import io.flotilla.broker.features.cluster.ConfigComponent;
 import io.flotilla.broker.features.cluster.ControllerComponent;
+import io.flotilla.broker.features.cluster.CutComponent;
 import io.flotilla.broker.features.cluster.DescribeComponent;
 import io.flotilla.broker.features.cluster.FitnessComponent;
 import io.flotilla.broker.features.connections.AuthenticationComponent;
@@ -163,14 +167,24 @@ public final class Broker {
         all.add(new MaintenanceComponent(parts, commits, expired));
         TierComponent tier = new TierComponent(parts, controller.leader());
         all.add(tier);
+        CutLeader cutLeader = new CutLeader(
+                loop, environment, parts.metadata(), controller.leader(), parts.controller(), parts.leaders());
+        CutParticipant cutSteps = new CutParticipant(
+                loop,
+                parts.metadata(),
+                parts.replicas(),
+                transactions.coordinators(),
+                new OffsetReader(groups.coordinators(), shareState.coordinators()));
         RestoreComponent restore = new RestoreComponent(
                 parts,
                 controller.leader(),
                 groups.coordinators(),
                 shareState.coordinators(),
-                transactions.coordinators(),
+                cutLeader,
+                cutSteps,
                 tier);
         all.add(restore);
+        all.add(new CutComponent(parts, cutLeader, cutSteps, restore::takeCut));
         all.add(new BackupStatusComponent(parts, controller.leader(), tier, restore.state()));
         MirrorLinkComponent links = new MirrorLinkComponent(
                 parts, controller.leader(), groups.coordinators(), shareState.coordinators(), shareState.offsets());

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.DeleteAclsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
+import io.flotilla.wire.message.RequestCutRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -70,6 +71,12 @@ final class Controller implements Subject {
                         response -> response.topics().size(),
                         0,
                         1),
+                new Probe<>(
+                        () -> new RequestCutRequest(true),
+                        response -> response.topics().stream()
+                                .anyMatch(topic -> topic.topicId().equals(droppedId)),
+                        true,
+                        false),
                 Probe.ofErrors(() -> move(null), UNKNOWN_TOPIC_OR_PARTITION, NONE),
                 Probe.ofErrors(
                         () -> new CreatePartitionsRequest(List.of(grown), 0, false), UNKNOWN_TOPIC_OR_PARTITION, NONE),

@@ -86,6 +86,7 @@ import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.ReportReturnRequest;
+import io.flotilla.wire.message.RequestCutRequest;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreSchemasRequest;
@@ -754,6 +755,7 @@ public final class RequiredRights {
                         (topic, version) ->
                                 DescribeCutRequest.builder().clusterId("other").build(),
                         cluster(ALTER)),
+                row("RequestCut", (topic, version) -> new RequestCutRequest(true), cluster(DESCRIBE)),
                 row("DeclareStoreLost", (topic, version) -> new DeclareStoreLostRequest(true), cluster(ALTER)),
                 row(
                         "FinishRestore",

@@ -22,7 +22,9 @@ public enum FormatGate {
     /** Coordinators store where each group starts in a topic, and tell the leaders of a queue's partitions. */
     GROUP_STARTS(10),
     /** Cuts have packed offsets and stay for the delete delay, and every undo list records what it has forgotten. */
-    CUT_HISTORY(10);
+    CUT_HISTORY(10),
+    /** Sources take cuts for links, and every replica of a mirror holds its records until a cut releases them. */
+    MIRROR_CUTS(10);
 
     /** The oldest format version that a broker writes or speaks: the previous release's. Older data has readers and one migration. */
     public static final int FLOOR = 8;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.backup;
 
+import io.flotilla.broker.resume.PackedOffsets;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.objectstore.backup;
 
+import io.flotilla.broker.resume.PackedOffsets;
 import io.flotilla.wire.message.SavedCut;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

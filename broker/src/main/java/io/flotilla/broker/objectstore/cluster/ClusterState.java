@@ -5,6 +5,7 @@ import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.cut.OffsetReader;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataState;
@@ -95,7 +96,7 @@ record ClusterState(
     }
 
     private static List<String> offsetFoldersOf(MetadataImage image) {
-        return GroupOffsets.topics(image).stream()
+        return OffsetReader.topics(image).stream()
                 .flatMap(topic -> IntStream.range(0, topic.partitions())
                         .mapToObj(partition -> OffsetFolders.prefix(image.clusterId(), topic, partition)))
                 .toList();

@@ -3,30 +3,43 @@ package io.flotilla.broker.objectstore.cluster;
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.cut.CutAttempt;
+import io.flotilla.broker.cut.CutLeader;
+import io.flotilla.broker.cut.CutStep;
+import io.flotilla.broker.cut.HoldLimit;
+import io.flotilla.broker.cut.TakenCut;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.objectstore.backup.CutFolder;
 import io.flotilla.broker.objectstore.backup.CutHistory;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.backup.PackedCut;
 import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.write.TierSettings;
 import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.SavedCut;
 import io.flotilla.wire.message.SavedTopic;
 import io.flotilla.wire.message.TakeCutRequest;
 import io.flotilla.wire.message.TakeCutResponse;
+import io.flotilla.wire.message.TakeCutResponse.Mark;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,11 +57,12 @@ final class CutBackups {
 
     private final BackupContext context;
     private final ControllerClient client;
-    private final LeaderTable leaders;
+    private final CutLeader leader;
     private final StateTakeover takeover;
     private final LongPredicate isMetadataSaved;
     private final CutExpiry expiry;
     private final CutSchedule schedule;
+    private final HoldLimit limit = new HoldLimit();
 
     private @Nullable Pending pending;
     /** Null between attempts. */
@@ -66,12 +80,12 @@ final class CutBackups {
     CutBackups(
             BackupContext context,
             ControllerClient client,
-            LeaderTable leaders,
+            CutLeader leader,
             StateTakeover takeover,
             LongPredicate isMetadataSaved) {
         this.context = context;
         this.client = client;
-        this.leaders = leaders;
+        this.leader = leader;
         this.takeover = takeover;
         this.isMetadataSaved = isMetadataSaved;
         this.expiry = new CutExpiry(context);
@@ -98,7 +112,7 @@ final class CutBackups {
 
     /** Asks the metadata leader for a cut, because a restore would give up the transactions since the last one. Never fails. */
     CompletableFuture<?> requestLast() {
-        if (!CutScope.isNeeded(context)
+        if (!BackupScope.isNeeded(context)
                 || !context.tier().allows(FormatGate.CUT_HISTORY)
                 || context.tier().store().problem() != null) {
             return completedFuture(null);
@@ -139,7 +153,7 @@ final class CutBackups {
         Revision revision = context.revision(image);
         if (revision == null
                 || image.backupId().equals(ZERO_UUID)
-                || !(CutScope.isNeeded(context) || CutScope.isKept(context))) {
+                || !(BackupScope.isNeeded(context) || BackupScope.isKept(context))) {
             pending = null;
             obstacle = null;
             acceptRequests();
@@ -151,7 +165,7 @@ final class CutBackups {
         if (pending != null && pending.revision().term() == revision.term()) {
             done = saveOnceUploaded(pending);
         } else if (schedule.isDue(nowMs) || (nextRequested != null && !nextRequested.isDone())) {
-            done = take(revision.term());
+            done = leader.inTurn(() -> take(revision.term()));
         } else {
             return schedule.watches(nowMs) ? watch() : completedFuture(null);
         }
@@ -169,10 +183,7 @@ final class CutBackups {
             return completedFuture(null);
         }
         return client.<TakeCutResponse>askAll(
-                        context.image().brokers().keySet(),
-                        ApiKey.TAKE_CUT,
-                        request(CutStep.WATCH),
-                        CutSchedule.MIN_HOLD_MS)
+                        context.image().brokers().keySet(), ApiKey.TAKE_CUT, request(CutStep.WATCH), HoldLimit.MIN_MS)
                 .thenAcceptAsync(
                         answers ->
                                 schedule.watched(context.tier().elapsedMs(), CutAttempt.activityOf(answers.values())),
@@ -183,19 +194,53 @@ final class CutBackups {
         pending = null;
         acceptRequests();
         schedule.begun(context.tier().elapsedMs());
-        long id = context.tier().environment().random().newGenerator().nextLong(1, Long.MAX_VALUE);
-        CutAttempt begun = new CutAttempt(context, client, schedule, id);
+        CutAttempt begun = CutAttempt.forBackup(leader, limit, () -> BackupScope.of(context));
         attempt = begun;
-        return begun.take(leaders)
+        return begun.take()
                 .thenAccept(cut -> pending = new Pending(
                         begun,
-                        cut,
+                        toSaved(cut),
                         context.image(),
                         context.tier().revision(term, context.image().offset())));
     }
 
+    private PackedCut toSaved(TakenCut cut) {
+        MetadataImage image = cut.image();
+        List<SavedCut.Topic> topics = image.topics().stream()
+                .filter(topic -> !BackupMode.isExcluded(topic.name()))
+                .map(topic -> toSaved(topic, cut.marks().get(topic.id())))
+                .toList();
+        List<SavedCut.Position> positions = new ArrayList<>();
+        cut.readAt().forEach((coordinator, highWatermark) -> {
+            TopicInfo internal = Objects.requireNonNull(image.topic(coordinator.topicId()));
+            String folder = OffsetFolders.prefix(image.clusterId(), internal, coordinator.partition());
+            positions.add(new SavedCut.Position(folder, highWatermark));
+        });
+        TierSettings settings = context.tier().settings();
+        long delayMs = context.layers().apply(image).value(UploadProperties.DELETE_DELAY_MS);
+        long nowMs = context.nowMs();
+        long keptMs = Deadlines.after(nowMs, Math.max(delayMs, settings.cutKeepMs()));
+        return new PackedCut(
+                new SavedCut(nowMs, nowMs + settings.cutFreshMs(), keptMs, topics, List.of(), positions),
+                cut.offsets());
+    }
+
+    /** @param marks null unless the cut covers the topic */
+    private static SavedCut.Topic toSaved(TopicInfo topic, @Nullable List<Mark> marks) {
+        List<SavedCut.Partition> partitions = Stream.ofNullable(marks)
+                .flatMap(List::stream)
+                .map(mark -> new SavedCut.Partition(
+                        mark.startOffset(), mark.stableOffset(), mark.endOffset(), mark.term(), mark.transactional()))
+                .toList();
+        return new SavedCut.Topic(topic.id(), marks != null, partitions);
+    }
+
     private CompletableFuture<Void> saveOnceUploaded(Pending next) {
-        return next.attempt().pollUploads().thenCompose(uploading -> {
+        return next.attempt().ask(CutStep.POLL_UPLOADS).thenCompose(answers -> {
+            Optional<String> uploading = answers.values().stream()
+                    .map(TakeCutResponse::uploading)
+                    .filter(Objects::nonNull)
+                    .findFirst();
             if (uploading.isEmpty() && isMetadataSaved.test(next.revision().position())) {
                 return save(next);
             }
@@ -213,7 +258,11 @@ final class CutBackups {
                     attempt = null;
                     schedule.saved(next.attempt().activity());
                     requested.complete(null);
-                    return next.attempt().announce();
+                    return client.askAll(
+                            context.image().brokers().keySet(),
+                            ApiKey.TAKE_CUT,
+                            next.attempt().request(CutStep.SAVED),
+                            HoldLimit.MIN_MS);
                 })
                 .thenRun(() -> {});
     }
@@ -243,7 +292,7 @@ final class CutBackups {
 
     private CompletableFuture<Void> keep(Pending next) {
         MetadataImage image = next.image();
-        if (!CutScope.isKept(context) || !image.features().allows(FormatGate.CUT_HISTORY)) {
+        if (!BackupScope.isKept(context) || !image.features().allows(FormatGate.CUT_HISTORY)) {
             return completedFuture(null);
         }
         ConfigLayers layers = context.layers().apply(image);

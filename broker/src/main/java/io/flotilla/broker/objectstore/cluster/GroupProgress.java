@@ -1,7 +1,7 @@
 package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.objectstore.backup.PackedOffsets;
+import io.flotilla.broker.resume.PackedOffsets;
 import io.flotilla.broker.resume.Progress;
 import io.flotilla.broker.resume.SafeOffset;
 import io.flotilla.wire.message.SavedOffsets.Offset;

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.cut.CutScope;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;

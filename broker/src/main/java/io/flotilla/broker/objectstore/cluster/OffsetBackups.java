@@ -3,6 +3,7 @@ package io.flotilla.broker.objectstore.cluster;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.cut.OffsetReader;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -223,7 +224,7 @@ final class OffsetBackups {
             imageOffset = image.offset();
         }
         List<Coordinator> changed = new ArrayList<>();
-        for (TopicInfo internal : GroupOffsets.topics(image)) {
+        for (TopicInfo internal : OffsetReader.topics(image)) {
             for (int partition = 0; partition < internal.partitions(); partition++) {
                 PartitionId id = new PartitionId(internal.id(), partition);
                 ReplicaView replica = replicas.get(id);

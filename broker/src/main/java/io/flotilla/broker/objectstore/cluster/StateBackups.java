@@ -6,10 +6,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.cut.CutLeader;
+import io.flotilla.broker.cut.CutStep;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.objectstore.undo.Undoable;
@@ -44,7 +45,7 @@ public final class StateBackups {
     private final BackupContext context;
     private final MetadataBackups metadata;
     private final OffsetBackups offsets;
-    private final CutParticipant participant;
+    private final BackupParticipant participant;
     private final CutBackups cuts;
     private final KeptTopics kept;
     private final StateAudit audit;
@@ -73,16 +74,16 @@ public final class StateBackups {
             BackupContext context,
             Replicas replicas,
             GroupOffsets groups,
-            CutParticipant participant,
+            BackupParticipant participant,
             ControllerClient brokers,
-            LeaderTable leaders) {
+            CutLeader leader) {
         this.context = context;
         this.takeover = new StateTakeover(context, replicas);
         this.unknown = new UnknownTopics(context, takeover);
         this.metadata = new MetadataBackups(context, takeover);
         this.offsets = new OffsetBackups(context, replicas, groups, brokers, takeover);
         this.participant = participant;
-        this.cuts = new CutBackups(context, brokers, leaders, takeover, metadata::hasSaved);
+        this.cuts = new CutBackups(context, brokers, leader, takeover, metadata::hasSaved);
         this.kept = new KeptTopics(context);
         TierSettings settings = context.tier().settings();
         this.audit = new StateAudit(
@@ -212,7 +213,7 @@ public final class StateBackups {
     }
 
     private CompletableFuture<Long> cutBehindMs() {
-        return CutScope.isNeeded(context)
+        return BackupScope.isNeeded(context)
                 ? participant.isCaughtUp().thenApply(isCaughtUp -> isCaughtUp ? 0 : Math.max(1, cutAgeMs()))
                 : completedFuture(-1L);
     }

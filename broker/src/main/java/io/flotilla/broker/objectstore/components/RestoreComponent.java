@@ -4,6 +4,8 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.cut.CutLeader;
+import io.flotilla.broker.cut.CutParticipant;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -18,7 +20,7 @@ import io.flotilla.broker.objectstore.api.RestoreTopicHandler;
 import io.flotilla.broker.objectstore.api.VerifyRemoteHandler;
 import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.broker.objectstore.cluster.BackupContext;
-import io.flotilla.broker.objectstore.cluster.CutParticipant;
+import io.flotilla.broker.objectstore.cluster.BackupParticipant;
 import io.flotilla.broker.objectstore.cluster.GroupOffsets;
 import io.flotilla.broker.objectstore.cluster.RestoreCheck;
 import io.flotilla.broker.objectstore.cluster.StateBackups;
@@ -36,7 +38,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.ShareCoordinators;
-import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.CheckRestoreResponse;
 import io.flotilla.wire.message.DescribeCutRequest;
@@ -72,7 +73,8 @@ public final class RestoreComponent implements Component {
             MetadataLeader controller,
             GroupCoordinators groups,
             ShareCoordinators shares,
-            TransactionCoordinators transactions,
+            CutLeader cutLeader,
+            CutParticipant cutSteps,
             TierComponent tier) {
         EventLoop loop = parts.metadataLoop();
         TierServices services = tier.services();
@@ -88,10 +90,8 @@ public final class RestoreComponent implements Component {
             BackupContext context =
                     new BackupContext(loop, services, parts.metadata(), parts::layers, this::leaderTerm, controller);
             GroupOffsets progress = new GroupOffsets(groups, shares);
-            CutParticipant cuts =
-                    new CutParticipant(context, parts.replicas(), transactions, progress, tier::partitions);
-            this.state =
-                    new StateBackups(context, parts.replicas(), progress, cuts, parts.controller(), parts.leaders());
+            BackupParticipant cuts = new BackupParticipant(context, cutSteps, tier::partitions);
+            this.state = new StateBackups(context, parts.replicas(), progress, cuts, parts.controller(), cutLeader);
         }
     }
 
@@ -111,7 +111,6 @@ public final class RestoreComponent implements Component {
                 Handler.of(DescribeSavedTopicRequest.class, Access.checkedByHandler(), this::describeSaved),
                 Handler.of(DescribeCutRequest.class, Access.checkedByHandler(), this::describeCut),
                 Handler.of(CheckRestoreRequest.class, Access.checkedByHandler(), this::check),
-                Handler.of(TakeCutRequest.class, Access.cluster(Operation.CLUSTER_ACTION), this::takeCut),
                 new FinishRestoreHandler(controller),
                 new RestoreTopicHandler(
                         jobs,
@@ -138,7 +137,8 @@ public final class RestoreComponent implements Component {
                 new DescribeRemoteHandler(this::storeProblem, parts.metadata(), parts.replicas()));
     }
 
-    private CompletableFuture<TakeCutResponse> takeCut(RequestContext context, TakeCutRequest request) {
+    /** Answers a step of a backup's cut. Never fails. Any thread. */
+    public CompletableFuture<TakeCutResponse> takeCut(TakeCutRequest request) {
         return state != null
                 ? state.handle(request)
                 : CompletableFuture.completedFuture(TakeCutResponse.builder()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.objectstore.undo.UndoList;
+import io.flotilla.broker.resume.PackedOffsets;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.Ids;

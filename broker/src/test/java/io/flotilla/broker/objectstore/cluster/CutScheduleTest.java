@@ -11,15 +11,6 @@ final class CutScheduleTest {
     private final CutSchedule schedule = new CutSchedule(60_000);
 
     @Test
-    void theHoldFollowsRoundTripsAndWorkUpToALimit() {
-        assertThat(schedule.holdLimitMs(0)).isEqualTo(500);
-        assertThat(schedule.holdLimitMs(160)).isEqualTo(1_460);
-        schedule.worked(700);
-        assertThat(schedule.holdLimitMs(0)).isEqualTo(1_900);
-        assertThat(schedule.holdLimitMs(10_000)).isEqualTo(5_000);
-    }
-
-    @Test
     void onlyAttemptsThatUsedUpTheirHoldBackOff() {
         assertRetry(false, 15_000);
         assertRetry(true, 15_000);

@@ -1,4 +1,4 @@
-package io.flotilla.broker.objectstore.backup;
+package io.flotilla.broker.resume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
