@@ -49,7 +49,9 @@ tests:
       - {series: 'flotilla_mirror_lag_seconds{job="flotilla",instance="b1",link="old"}', values: 0+60x40}
       # The metadata leader changes.
       - {series: 'flotilla_mirror_return_behind{job="flotilla",instance="b1",link="old"}', values: 1+0x27 stale}
+      - {series: 'flotilla_mirror_cut_missing{job="flotilla",instance="b1",link="old"}', values: 1+0x27 stale}
       - {series: 'flotilla_mirror_return_behind{job="flotilla",instance="b2",link="old"}', values: _x28 1+0x12}
+      - {series: 'flotilla_mirror_cut_missing{job="flotilla",instance="b2",link="old"}', values: _x28 1+0x12}
       - {series: 'flotilla_registry_used_percent{job="flotilla",instance="b1"}', values: 80+0x40}
       - {series: 'flotilla_registry_used_percent{job="flotilla",instance="b2"}', values: 80+0x40}
       - {series: 'flotilla_registry_used_percent{job="spacious",instance="b1"}', values: 79+0x40}
@@ -98,6 +100,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorSourceUnavailable",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorLag",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorReturnBehind",severity="warning",job="flotilla",link="old"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorCutMissing",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaRegistryFilling",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTableDelayed",severity="warning",job="flotilla",topic="t"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTableGap",severity="warning",job="flotilla",topic="t"}'}
@@ -141,6 +144,7 @@ tests:
       - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="source_unavailable"}', values: 0+0x10 2 2 0+0x27}
       - {series: 'flotilla_mirror_lag_seconds{job="flotilla",instance="b1",link="old"}', values: 0+0x10 900 600 400 1+0x26}
       - {series: 'flotilla_mirror_return_behind{job="flotilla",instance="b1",link="old"}', values: 0+0x10 1 1 0+0x27}
+      - {series: 'flotilla_mirror_cut_missing{job="flotilla",instance="b1",link="old"}', values: 0+0x10 1 1 0+0x27}
       - {series: 'flotilla_iceberg_delayed{job="flotilla",instance="b1",topic="t"}', values: 0+0x10 1 1 0+0x27}
       - {series: 'flotilla_iceberg_gap_age_seconds{job="flotilla",instance="b1",topic="t"}', values: 4000+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}

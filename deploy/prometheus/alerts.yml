@@ -293,6 +293,14 @@ groups:
           summary: Kafka falls behind during a trial, or the way back is blocked
           description: "flotilla mirror status says why. Restart flotilla mirror return --follow, or stay here with flotilla mirror end-trial."
 
+      - alert: FlotillaMirrorCutMissing
+        expr: max by (job, link) (max_over_time(flotilla_mirror_cut_missing[1m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A failover would split transactions, because the link reaches no cut
+          description: "flotilla mirror status names the partition or topic that it waits for."
+
       - alert: FlotillaRegistryFilling
         expr: max by (job) (flotilla_registry_used_percent) >= 80
         for: 5m

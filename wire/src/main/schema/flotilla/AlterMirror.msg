@@ -11,6 +11,7 @@ request
   dryRun          bool
   allowSplitGroups bool tag 0      # promote: also if a group has worked on both clusters
   newestOffsets   bool tag 1       # fail over: do not rewind groups to their safe offsets
+  newestRecords   bool tag 2       # fail over: keep all copied records, even parts of transactions
 response
   errorCode       int16
   errorMessage    string? = null

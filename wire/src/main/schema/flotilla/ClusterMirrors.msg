@@ -28,3 +28,10 @@ data ClusterMirrorTopicRecord versions 0 flexible 0+
   adoptedAt       []int64      # for an existing topic, the offset at which each partition must end; empty for a new one
   allowsSplitGroups bool tag 0 # its promotion goes on although a group has worked on both clusters
   held            bool tag 1   # it stays draining until an operator promotes it again
+  cutMarks        []CutMark tag 2  # by partition, the source's cut up to which it is released; empty without one. Since format version 10
+    startOffset   int64
+    stableOffset  int64
+    endOffset     int64
+  cutMs           int64 tag 3  # when the link asked for that cut
+  cutReached      bool tag 4   # all mirrors of the link have that cut, so a failover can end there
+  cutOffsets      bytes? = null tag 5  # the groups' offsets in this topic at a reached cut; see PackedOffsets

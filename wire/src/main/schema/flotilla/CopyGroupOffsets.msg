@@ -20,6 +20,7 @@ request
     starts        []Start tag 2  # where it starts in partitions without an offset. Since format version 10
       topicId     uuid           # of the mirror
       runs        []int64        # see StartRuns
+    atCut         bool tag 3     # a failover: these are the offsets of its cut, and replace only lower safe offsets. Since format version 10
     share         bool tag 9     # create it as a share group, unless it exists. It has no offsets
   rewinds         []Rewind tag 0   # a failover: all groups go back to their safe offsets in these mirrors
     topicId       uuid

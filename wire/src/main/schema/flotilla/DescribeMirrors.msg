@@ -47,8 +47,15 @@ response
         promotedEpoch int32 = -1       # the source's leader epoch of the offset before that
         stableOffset  int64 = -1 tag 0 # the last stable offset here
         logStartOffset int64 = -1 tag 1
+        transactional bool tag 2       # the copy has transactions, which a failover without a cut could split
+        heldOffset    int64 = -1 tag 3 # clients get no records from here on until a cut releases them; -1 without a hold
+        cutEnd        int64 = -1 tag 4 # a failover at the cut removes the records from here on; -1 if it keeps all
+        minCutOffset  int64 = -1 tag 5 # the copy can end at a cut whose stable offset is at least this; -1 until it follows cuts
+        resumeOffset  int64 tag 6      # the source had deleted the records below this offset before they were copied
+        sourceEpoch   int32 = -1 tag 7 # the source's leader epoch in which the last fetch confirmed the copy
+      cutMs           int64 = -1 tag 0 # the time of the cut at which a failover ends; -1 without one
     hazards           []Hazard tag 0   # from the coordinating broker: what can give an application a wrong result
-      kind            string           # split_group, open_source, late_records, late_commits, return_behind, missing_schemas, waiting_topic, missing_denial, extra_acl, missing_groups, missing_topics, missing_state, missing_settings or repeated_jobs
+      kind            string           # split_group, open_source, late_records, late_commits, return_behind, missing_schemas, waiting_topic, no_cut, missing_denial, extra_acl, missing_groups, missing_topics, missing_state, missing_settings or repeated_jobs
       name            string           # of the group or topic, or * for several
       message         string           # names it too, and says what to do
       topics          []string         # of split_group, missing_groups and missing_state: the mirrors whose promotion it fails

@@ -130,16 +130,17 @@ public final class LogCompaction {
     private int compactable(long nowMs, long minLagMs) {
         LogState state = log.state();
         long held = heldFrom.getAsLong();
-        if (held < state.compaction().cleanedTo()) {
+        if (Math.min(held, log.heldOffset()) < state.compaction().cleanedTo()) {
             // A compaction covers all clean segments, or it would lose track of their tombstones.
             return 0;
         }
         long settled = Math.min(state.committedIndex(), log.disk().syncedIndex());
+        long unstable = Math.min(state.transactions().firstUnstableOffset(), log.heldOffset());
         int clean = cleanSegments();
         int end = 0;
         while (end + 1 < state.segments().size()
                 && lastIndexOf(end) <= settled
-                && state.endOffsetOf(end) <= Math.min(held, state.transactions().firstUnstableOffset())
+                && state.endOffsetOf(end) <= Math.min(held, unstable)
                 && (end < clean || isOldEnough(state.segments().get(end), nowMs, minLagMs))) {
             end++;
         }
@@ -254,13 +255,38 @@ public final class LogCompaction {
      * @return completes on the loop: false if they are no longer part of the log, or it cannot be written to any more
      */
     public CompletableFuture<Boolean> swap(CompactedSegment compacted) {
-        if (!log.isUsable() || swapping != null || find(compacted) < 0) {
+        if (!canSwap(compacted, planned)) {
             return CompletableFuture.completedFuture(false);
         }
+        log.purges().purging(plannedPurgeIndex, log.lastIndexBelow(compacted.purgedOffset()));
+        return startSwap(compacted, planned);
+    }
+
+    /** Returns whether the first {@code end} segments, which must be closed, can be {@linkplain #replace replaced} now. Works towards that. */
+    boolean prepareSwaps(int end) {
+        long last = lastIndexOf(end - 1);
+        if (last > Math.min(log.committedIndex(), log.disk().syncedIndex()) || listed(end) < end) {
+            log.sync();
+            return false;
+        }
+        log.tail().trim(last, log.committedIndex(), 0);
+        return true;
+    }
+
+    /** Like {@link #swap}, for a segment that no compaction has planned, and that has lost no tombstone or marker. */
+    CompletableFuture<Boolean> replace(Segment segment, CompactedSegment rewritten) {
+        Set<Segment> sources = Set.of(segment);
+        return canSwap(rewritten, sources) ? startSwap(rewritten, sources) : CompletableFuture.completedFuture(false);
+    }
+
+    private boolean canSwap(CompactedSegment compacted, Set<Segment> sources) {
+        return log.isUsable() && swapping == null && find(compacted, sources) >= 0;
+    }
+
+    private CompletableFuture<Boolean> startSwap(CompactedSegment compacted, Set<Segment> sources) {
         swapping = new CompletableFuture<>();
         underWay = false;
-        log.purges().purging(plannedPurgeIndex, log.lastIndexBelow(compacted.purgedOffset()));
-        writer.steps().swap(compacted, this::beginSwap, remover, () -> swapped(compacted));
+        writer.steps().swap(compacted, this::beginSwap, remover, () -> swapped(compacted, sources));
         writer.kick();
         return swapping;
     }
@@ -271,8 +297,8 @@ public final class LogCompaction {
         begunSwaps.incrementAndGet();
     }
 
-    private void swapped(CompactedSegment compacted) {
-        int from = log.isClosed() ? -1 : find(compacted);
+    private void swapped(CompactedSegment compacted, Set<Segment> sources) {
+        int from = log.isClosed() ? -1 : find(compacted, sources);
         if (from >= 0) {
             assert lastIndexOf(from + compacted.replaced().size() - 1) <= log.committedIndex()
                     : "Compacted " + compacted.replaced() + " beyond commit index " + log.committedIndex();
@@ -303,12 +329,13 @@ public final class LogCompaction {
     }
 
     /** Position of the first of the segments that a compacted one was made of, or -1 if they are not all there as they were. */
-    private int find(CompactedSegment compacted) {
+    private int find(CompactedSegment compacted, Set<Segment> sources) {
         List<Segment> segments = log.state().segments();
         int from = log.state().segments().startingAt(compacted.state().baseOffset());
         for (int i = 0; from >= 0 && i < compacted.replaced().size(); i++) {
             Segment segment = from + i < segments.size() ? segments.get(from + i) : null;
-            if (!planned.contains(segment)
+            if (segment == null
+                    || !sources.contains(segment)
                     || segment.baseOffset() != compacted.replaced().get(i)) {
                 return -1;
             }

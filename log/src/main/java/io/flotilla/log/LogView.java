@@ -3,6 +3,8 @@ package io.flotilla.log;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.mirror.MirrorHistory;
+import io.flotilla.log.mirror.MirrorMark;
+import io.flotilla.log.mirror.Removal;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.ReadResult;
@@ -26,6 +28,7 @@ public abstract class LogView implements StoredRecords {
     private LogState state;
     private final DiskProgress disk;
     private LogReads reads;
+    private volatile long releasedOffset;
 
     LogView(LogId id, LogState state) {
         this.id = id;
@@ -162,7 +165,34 @@ public abstract class LogView implements StoredRecords {
     @Override
     public long lastStableOffset() {
         long unstable = Math.max(state.transactions().firstUnstableOffset(), state.logStartOffset());
-        return Math.min(unstable, offsetAfter(state.committedIndex()));
+        return Math.min(Math.min(unstable, heldOffset()), offsetAfter(state.committedIndex()));
+    }
+
+    /** The first offset of a mirror that a failover may still remove, or {@link Long#MAX_VALUE}. Nothing may use the records from here on. */
+    public long heldOffset() {
+        MirrorMark mark = state.mirror().at(state.committedIndex());
+        if (mark == null) {
+            return Long.MAX_VALUE;
+        }
+        Removal removal = pendingRemoval();
+        long held = removal == null ? mark.heldOffset(releasedOffset, logStartOffset()) : removal.startOffset();
+        return Math.max(held, logStartOffset());
+    }
+
+    /** The oldest committed removal whose records this replica may still have, or null. */
+    public Removal pendingRemoval() {
+        MirrorMark mark = state.mirror().at(state.committedIndex());
+        for (Removal removal : mark == null ? List.<Removal>of() : mark.removals()) {
+            if (removal.endOffset() > state.compaction().removedTo()) {
+                return removal;
+            }
+        }
+        return null;
+    }
+
+    /** No failover will remove the records below this offset. A lower offset than before is ignored. One thread at a time. */
+    public void release(long offset) {
+        releasedOffset = Math.max(releasedOffset, offset);
     }
 
     /**

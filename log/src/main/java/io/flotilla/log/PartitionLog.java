@@ -60,6 +60,7 @@ public final class PartitionLog extends LogView {
     private LogCompaction compaction;
     private LogRetention retention;
     private LogAborts aborts;
+    private LogRemovals failovers;
     private final LogFlags flags;
     private boolean closedBeyondCommitMark;
     private boolean appendedSinceTick;
@@ -100,6 +101,7 @@ public final class PartitionLog extends LogView {
         compaction = new LogCompaction(this, store, writer, snapshots, removals);
         retention = new LogRetention(this, writer, snapshots, store.rules(), listener);
         aborts = new LogAborts(this, store, loop, snapshots);
+        failovers = new LogRemovals(this, store, loop, snapshots);
         if (store.flusher().failure() != null) {
             writer.abandon(store.flusher().failure());
         } else {
@@ -406,6 +408,11 @@ public final class PartitionLog extends LogView {
     /** What there is to compact here, and the way back in for what was compacted. */
     public LogCompaction compaction() {
         return compaction;
+    }
+
+    /** What removes the records that a failover has given up. */
+    public LogRemovals removals() {
+        return failovers;
     }
 
     /** Which tombstones and markers this log lacks, and which it still needs. */

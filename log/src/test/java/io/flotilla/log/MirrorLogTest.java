@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Mirror entries, and the producer state of a copy, through everything that happens to a log. */
 class MirrorLogTest extends TransactionalLog {
     private static final MirrorMark STARTED =
-            new MirrorMark(1, "source", new UUID(3, 4), Progress.startingAt(0, 17), null, false);
+            new MirrorMark(1, "source", new UUID(3, 4), Progress.startingAt(0, 17), List.of());
 
     private static MirrorMark promotedAt(long offset) {
         return STARTED.endedBy(new MirrorMark.Promoted(offset)).clearingProducers();

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
@@ -82,7 +83,7 @@ public final class MirrorLinkChanges {
                         request.allowSplitGroups(),
                         action == MirrorAction.HOLD_PROMOTION);
             case CANCEL -> cancel(select(name, selected));
-            case FAILOVER -> failOver(name, select(name, selected));
+            case FAILOVER -> failOver(request, select(name, selected));
             case CREATE, UPDATE, RECOPY -> throw new IllegalArgumentException(action + " needs the source's answers");
         });
     }
@@ -99,8 +100,16 @@ public final class MirrorLinkChanges {
             if (sourceLost) {
                 closeLater(request.link(), topics);
             }
-            return failOver(request.link(), topics);
+            return failOver(request, topics);
         });
+    }
+
+    /** Whether the selected mirrors that still copy are exactly these, with the same cuts. */
+    public boolean areCopying(String link, Predicate<String> selected, List<MirrorTopic> expected) {
+        return unpromoted(link).stream()
+                .filter(topic -> selected.test(nameOf(topic)))
+                .toList()
+                .equals(expected);
     }
 
     private void closeLater(String name, List<MirrorTopic> topics) {
@@ -264,24 +273,32 @@ public final class MirrorLinkChanges {
         if (link.paused()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "Link " + link.name() + " is paused; resume it, or fail over");
         }
-        return move(topics, MirrorStage.DRAINING, allowSplitGroups, hold);
+        return move(
+                topics,
+                topic -> topic.withStage(
+                        topic.stage().copies() ? MirrorStage.DRAINING : topic.stage(),
+                        allowSplitGroups || topic.allowsSplitGroups(),
+                        hold));
     }
 
-    private List<String> failOver(String name, List<MirrorTopic> topics) {
+    private List<String> failOver(AlterMirrorRequest request, List<MirrorTopic> topics) {
+        String name = request.link();
         MirrorLink link = state.mirrors.link(name);
         if (link != null && link.groups() != null && !Set.copyOf(topics).containsAll(unpromoted(name))) {
             warnings.add(
                     "Groups are rewound only in the selected topics; fail over an application's input together with its output");
         }
-        return move(topics, MirrorStage.OPENING, false, false);
+        return move(topics, topic -> {
+            boolean endsAtCut = topic.hasReachedCut() && !request.newestRecords();
+            return topic.stage().copies()
+                    ? topic.withStage(MirrorStage.OPENING).withCut(endsAtCut ? topic.cut() : null)
+                    : topic;
+        });
     }
 
-    private List<String> move(List<MirrorTopic> topics, MirrorStage stage, boolean allowSplitGroups, boolean hold) {
+    private List<String> move(List<MirrorTopic> topics, UnaryOperator<MirrorTopic> change) {
         for (MirrorTopic topic : topics) {
-            MirrorTopic moved = topic.withStage(
-                    topic.stage().compareTo(stage) < 0 ? stage : topic.stage(),
-                    allowSplitGroups || topic.allowsSplitGroups(),
-                    hold);
+            MirrorTopic moved = change.apply(topic);
             if (!moved.equals(topic)) {
                 records.add(moved.toRecord());
             }
@@ -343,9 +360,7 @@ public final class MirrorLinkChanges {
     }
 
     private List<MirrorTopic> unpromoted(String link) {
-        return state.mirrors.topicsOf(link).stream()
-                .filter(topic -> topic.stage().copies())
-                .toList();
+        return state.mirrors.copyingOf(link);
     }
 
     private List<String> names(List<MirrorTopic> topics) {

@@ -19,6 +19,7 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.Liveness;
+import io.flotilla.broker.metadata.mirror.MirrorCut;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -52,6 +54,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies what a mirror link has read at its source. The link read it without a lock, so each command checks again that the operator
@@ -95,11 +98,12 @@ public final class MirrorUpdates {
     }
 
     /** Creates a mirror, unless a topic has the name. Answers why it did not, if the operator should know. */
-    public Outcome<Optional<String>> create(MirrorLink link, SourceTopic source, MirroredSettings settings) {
+    public Outcome<Optional<String>> create(
+            MirrorLink link, SourceTopic source, MirroredSettings settings, @Nullable MirrorCut cut) {
         if (!isRunning(link) || link.retiredTopics().contains(source.name())) {
             return Outcome.read(Optional.empty());
         }
-        return create(creations.get(), link, source, settingsOf(settings, Map.of()));
+        return create(creations.get(), link, source, settingsOf(settings, Map.of()), cut);
     }
 
     /**
@@ -127,13 +131,18 @@ public final class MirrorUpdates {
                 source.id(),
                 source.partitions(),
                 local.targets().get(0).size());
-        Outcome<Optional<String>> created = create(creations.get().replacing(), link, shape, settingsOf(settings, own));
+        Outcome<Optional<String>> created =
+                create(creations.get().replacing(), link, shape, settingsOf(settings, own), null);
         records.addAll(created.records());
         return created.response().isPresent() ? created : new Outcome<>(records, Optional.empty());
     }
 
     private Outcome<Optional<String>> create(
-            TopicCreation creation, MirrorLink link, SourceTopic source, Map<String, String> settings) {
+            TopicCreation creation,
+            MirrorLink link,
+            SourceTopic source,
+            Map<String, String> settings,
+            @Nullable MirrorCut cut) {
         UUID id = creation.newId();
         MirrorTopic mirror = new MirrorTopic(
                 id,
@@ -145,7 +154,8 @@ public final class MirrorUpdates {
                 source.partitions(),
                 List.of(),
                 false,
-                false);
+                false,
+                cut);
         CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
                 .name(source.name())
                 .numPartitions(source.partitions())
@@ -178,7 +188,8 @@ public final class MirrorUpdates {
             // The mirror's record comes first, so that no image shows the new partitions as writable.
             return new Outcome<>(
                     List.of(
-                            RecordType.encode(mirror.withPartitions(count).toRecord()),
+                            RecordType.encode(
+                                    current(mirror).withPartitions(count).toRecord()),
                             RecordType.encode(new ClusterPartitionsRecord(topic.id(), topic.partitions(), added))),
                     Optional.empty());
         } catch (Refusal refusal) {
@@ -223,7 +234,7 @@ public final class MirrorUpdates {
     /** Moves mirrors to the next stage of their promotion, each only if it has not changed since it was found ready. */
     public Outcome<List<MirrorTopic>> advance(List<MirrorTopic> ready) {
         List<MirrorTopic> moved = ready.stream()
-                .filter(mirror -> mirror.equals(state.mirrors.topic(mirror.topicId())))
+                .filter(mirror -> mirror.isLike(state.mirrors.topic(mirror.topicId())))
                 .map(mirror -> mirror.withStage(
                         mirror.stage() == MirrorStage.DRAINING ? MirrorStage.OPENING : MirrorStage.PROMOTED))
                 .toList();
@@ -232,6 +243,27 @@ public final class MirrorUpdates {
                         .map(mirror -> RecordType.encode(mirror.toRecord()))
                         .toList(),
                 moved);
+    }
+
+    /**
+     * Gives mirrors their parts of a cut, all in one batch. Answers false, and changes nothing, unless the link's copying mirrors are still
+     * exactly the expected ones.
+     */
+    public Outcome<Boolean> storeCut(MirrorLink link, List<MirrorTopic> expected, Map<UUID, MirrorCut> parts) {
+        if (!state.mirrors.copyingOf(link.name()).equals(expected)) {
+            return Outcome.read(false);
+        }
+        return new Outcome<>(
+                expected.stream()
+                        .filter(mirror -> parts.containsKey(mirror.topicId()))
+                        .map(mirror -> RecordType.encode(
+                                mirror.withCut(parts.get(mirror.topicId())).toRecord()))
+                        .toList(),
+                true);
+    }
+
+    private MirrorTopic current(MirrorTopic mirror) {
+        return Objects.requireNonNull(state.mirrors.topic(mirror.topicId()));
     }
 
     /** Changes a link, if it exists, and answers with the result. Writes nothing if the link stays the same. */
@@ -370,7 +402,7 @@ public final class MirrorUpdates {
 
     private boolean isFollowing(MirrorLink link, MirrorTopic mirror) {
         return isRunning(link)
-                && mirror.equals(state.mirrors.topic(mirror.topicId()))
+                && mirror.isLike(state.mirrors.topic(mirror.topicId()))
                 && mirror.stage().copies();
     }
 

@@ -89,6 +89,9 @@ final class CopiedOffsets {
             boolean known = stored != null && stored.topicId().equals(topic.id());
             SafeOffset before =
                     group != null && known ? group.offsets.safeOffset(topic.name(), each.partition()) : null;
+            if (source.atCut() && before != null && before.offset() >= each.offset()) {
+                continue;
+            }
             SafeOffset safe = safeOffset(each, before);
             CommittedOffset offset = copyOf(
                     source.groupId(), new TopicPartition(topic.name(), topic.id(), each.partition()), each, round);

@@ -331,8 +331,8 @@ public final class ReplicaOpener {
             reportOldLog(logId, directory);
         }
         DurableState found = durableState(log, promised, terms);
-        Replica replica = new Replica(
-                id, logId.directoryName(), shard, log, directory, config, assignments, peers, rules.serving());
+        Replica replica =
+                new Replica(id, logId.directoryName(), shard, log, directory, config, assignments, peers, rules);
         replica.start(
                 new RaftOptions(
                         nodeId,

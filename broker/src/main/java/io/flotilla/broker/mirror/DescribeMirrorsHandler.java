@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorCut;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
@@ -18,6 +19,7 @@ import io.flotilla.wire.message.DescribeMirrorsResponse.Partition;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Topic;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,10 +60,19 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
             MetadataImage image, DescribeMirrorsRequest request, Map<PartitionId, Partition> led) {
         SortedMap<String, List<Topic>> topics = new TreeMap<>();
         image.mirrors().links().keySet().forEach(name -> topics.put(name, new ArrayList<>()));
+        // A part that a newer cut has not changed keeps its time.
+        Map<String, Long> cutsMs = new HashMap<>();
+        for (MirrorTopic mirror : image.mirrors().topics().values()) {
+            MirrorCut cut = mirror.cut();
+            if (cut != null && cut.reached()) {
+                cutsMs.merge(mirror.link(), cut.takenMs(), Math::max);
+            }
+        }
         for (MirrorTopic mirror : image.mirrors().topics().values()) {
             TopicInfo topic = image.topic(mirror.topicId());
             if (topic != null) {
-                topics.computeIfAbsent(mirror.link(), name -> new ArrayList<>()).add(topic(topic.name(), mirror, led));
+                topics.computeIfAbsent(mirror.link(), name -> new ArrayList<>())
+                        .add(topic(topic.name(), mirror, cutsMs.getOrDefault(mirror.link(), 0L), led));
             }
         }
         List<CompletableFuture<Link>> described = new ArrayList<>();
@@ -107,13 +118,14 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
                 .followed(link.trial() != null);
     }
 
-    private static Topic topic(String name, MirrorTopic mirror, Map<PartitionId, Partition> led) {
+    private static Topic topic(String name, MirrorTopic mirror, long cutMs, Map<PartitionId, Partition> led) {
         return Topic.builder()
                 .name(name)
                 .topicId(mirror.topicId())
                 .sourceClusterId(mirror.sourceClusterId())
                 .sourceTopicId(mirror.sourceTopicId())
                 .stage(mirror.stage().code())
+                .cutMs(mirror.hasReachedCut() ? cutMs : -1)
                 .partitionCount(mirror.partitions())
                 .partitions(IntStream.range(0, mirror.partitions())
                         .mapToObj(partition -> led.get(new PartitionId(mirror.topicId(), partition)))

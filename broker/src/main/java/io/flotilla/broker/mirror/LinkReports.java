@@ -10,6 +10,9 @@ public interface LinkReports {
     /** The kind of hazard that says why the source is not up to date during a trial. */
     String RETURN_BEHIND = "return_behind";
 
+    /** The kind of hazard that says why a link with transactions has long reached no cut. */
+    String NO_CUT = "no_cut";
+
     /** Returns null unless this broker coordinates the link. */
     @Nullable
     Report report(String link);

@@ -132,12 +132,21 @@ final class GroupEvents implements GroupListener {
 
     @Override
     public void logStartCommitted(long logStart) {
-        long offset = Math.min(logStart, replica.highWatermark);
+        long offset = Math.min(logStart, replica.committedOffset);
         if (offset > log.logStartOffset()) {
             long firstIndex = log.firstIndex();
             log.retention().advanceLogStart(offset);
             replica.publishPositions();
             replica.tellFirstIndex(firstIndex);
+        }
+    }
+
+    /** A mirror may have released records. */
+    void holdMoved() {
+        if (replica.isServing()) {
+            replica.publishPositions();
+            waiters.completeReads();
+            reportHighWatermark();
         }
     }
 

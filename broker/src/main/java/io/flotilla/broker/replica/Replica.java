@@ -49,6 +49,9 @@ public final class Replica extends ReplicaView {
     /** The furthest deadline that compares as later than any other within the clock's range. */
     static final long NO_DEADLINE = Long.MAX_VALUE / 2;
 
+    /** The log counts no bytes up to a hold. Too many cost a waiting fetch one early read, while too few would keep it waiting. */
+    private static final long HELD_RECORD_BYTES = 1 << 20;
+
     private final Backlog backlog;
     private final TransactionChecks transactions;
     private final Appender appender;
@@ -92,14 +95,14 @@ public final class Replica extends ReplicaView {
             TopicConfig config,
             Assignments assignments,
             PeerCopies peers,
-            ServingRules rules) {
+            Rules allRules) {
         super(id, name, shard, log, directory);
+        this.rules = allRules.serving();
         this.backlog = new Backlog(this, shard, log);
         this.transactions = new TransactionChecks(this, log, backlog, rules);
         this.appender = new Appender(this, shard, log, backlog, transactions, rules);
-        this.mirror = new ReplicaMirror(this, shard, log, backlog, appender.commits());
+        this.mirror = new ReplicaMirror(this, shard, log, backlog, appender.commits(), allRules.mirrors());
         this.deletion = new RecordDeletion(this, log, appender, shard.clock(), rules);
-        this.rules = rules;
         this.reads = new ReplicaReads(this, log, shard, rules);
         this.minInSync = new MinInSync(this, shard);
         this.waiters = new ReplicaWaiters(this, shard, backlog, appender.commits(), minInSync);
@@ -452,10 +455,20 @@ public final class Replica extends ReplicaView {
 
     void publishPositions() {
         wake();
-        highWatermark = log.offsetAfter(log.committedIndex());
+        long held = log.heldOffset();
+        committedOffset = log.offsetAfter(log.committedIndex());
+        highWatermark = Math.min(committedOffset, held);
         lastStableOffset = rules.lastStableOffset(log.lastStableOffset(), highWatermark);
-        committedBytes = log.committedBytes();
-        stableBytes = log.stableBytes();
+        if (held == Long.MAX_VALUE) {
+            committedBytes = log.committedBytes();
+            stableBytes = log.stableBytes();
+        } else {
+            committedBytes = Long.MIN_VALUE / 2 + highWatermark * HELD_RECORD_BYTES;
+            stableBytes = Long.MIN_VALUE / 2 + lastStableOffset * HELD_RECORD_BYTES;
+            if (log.pendingRemoval() != null) {
+                shard.tailRemovals().add(this);
+            }
+        }
         logStartOffset = log.logStartOffset();
         stateChanged();
         if (!hasManifest && log.manifest().isUsed()) {

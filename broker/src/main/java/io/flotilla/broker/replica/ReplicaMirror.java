@@ -1,5 +1,6 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.metadata.mirror.MirrorCut;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.replica.produce.ProduceResult;
@@ -35,13 +36,15 @@ public final class ReplicaMirror {
     private final PartitionLog log;
     private final Backlog backlog;
     private final Waiters commits;
+    private final MirrorRules rules;
 
     private volatile @Nullable MirrorTopic topic;
 
     /** False only while the partition is known to take writes; this is all that other topics' produces read. */
     private volatile boolean mayBeClosed = true;
 
-    ReplicaMirror(Replica replica, Shard shard, PartitionLog log, Backlog backlog, Waiters commits) {
+    ReplicaMirror(Replica replica, Shard shard, PartitionLog log, Backlog backlog, Waiters commits, MirrorRules rules) {
+        this.rules = rules;
         this.replica = replica;
         this.shard = shard;
         this.log = log;
@@ -53,8 +56,17 @@ public final class ReplicaMirror {
         if (record != null && replica.id().partition() < record.partitions()) {
             topic = record;
             mayBeClosed = true;
+            MirrorCut cut = record.cut();
+            if (cut != null) {
+                log.release(cut.mark(replica.id().partition()).stableOffset());
+                shard.loop().execute(replica.events::holdMoved);
+            }
             reportChange();
         }
+    }
+
+    public MirrorRules rules() {
+        return rules;
     }
 
     /** What the metadata says; null for a partition that never was a mirror. */
@@ -65,6 +77,16 @@ public final class ReplicaMirror {
     /** The log's newest mirror entry, committed or not; null if it has none. */
     public @Nullable MirrorMark latestMark() {
         return log.mirror().latest();
+    }
+
+    /** The log's newest committed mirror entry; null if it has none. */
+    public @Nullable MirrorMark committedMark() {
+        return log.mirror().at(log.committedIndex());
+    }
+
+    /** Whether this replica's files may still have records that a failover gave up. */
+    public boolean isRemoving() {
+        return log.pendingRemoval() != null;
     }
 
     /** An earlier leader may have appended mirror entries. */
@@ -88,7 +110,7 @@ public final class ReplicaMirror {
         }
         MirrorTopic known = topic;
         MirrorMark latest = latestMark();
-        MirrorMark committed = log.mirror().at(log.committedIndex());
+        MirrorMark committed = committedMark();
         boolean opened = latest == null
                 ? known == null
                 : latest.isPromoted()
@@ -186,7 +208,8 @@ public final class ReplicaMirror {
 
     /** Deletes the records below an offset, which is at most the log's end, once the entries before are committed. */
     public boolean startLogAt(long offset) {
-        if (!isCopying() || offset > log.logEndOffset()) {
+        MirrorMark mark = latestMark();
+        if (mark == null || mark.isPromoted() || offset > log.logEndOffset()) {
             return false;
         }
         long now = shard.clock().millis();

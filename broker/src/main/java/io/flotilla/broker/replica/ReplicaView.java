@@ -54,6 +54,10 @@ public abstract class ReplicaView implements LedPartition {
     volatile boolean elected;
     volatile boolean leading;
     volatile int lastLedTerm = -1;
+
+    /** Written before the high watermark. */
+    volatile long committedOffset;
+
     volatile long highWatermark;
 
     /** Written after the high watermark, so a thread that reads it first never finds it above that. */
@@ -196,7 +200,12 @@ public abstract class ReplicaView implements LedPartition {
         return failure == null && !closed;
     }
 
-    /** First offset not known here to be committed. */
+    /** First offset not known here to be committed. At least what an earlier call of {@link #highWatermark} has returned. */
+    public final long committedOffset() {
+        return committedOffset;
+    }
+
+    /** First offset that clients must not read here: the {@link #committedOffset}, unless a mirror holds records for a failover. */
     @Override
     public final long highWatermark() {
         return highWatermark;

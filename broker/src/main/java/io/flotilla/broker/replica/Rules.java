@@ -16,28 +16,33 @@ public record Rules(
         ServingRules serving,
         TransactionRules transactions,
         RestoreRules restores,
+        MirrorRules mirrors,
         long maxUnsettledBytes) {
     /** All of them as they must be. */
     public static final Rules ALL = new Rules(SafetyRules.RAFT, LogRules.LOG, ServingRules.SERVING);
 
     /** With the transaction rules and the limit that brokers run with. */
     public Rules(SafetyRules raft, LogRules log, ServingRules serving) {
-        this(raft, log, serving, TransactionRules.TRANSACTIONS, RestoreRules.RESTORES, 64L << 20);
+        this(raft, log, serving, TransactionRules.TRANSACTIONS, RestoreRules.RESTORES, MirrorRules.MIRRORS, 64L << 20);
     }
 
     public Rules withLog(LogRules changed) {
-        return new Rules(raft, changed, serving, transactions, restores, maxUnsettledBytes);
+        return new Rules(raft, changed, serving, transactions, restores, mirrors, maxUnsettledBytes);
     }
 
     public Rules withTransactions(TransactionRules changed) {
-        return new Rules(raft, log, serving, changed, restores, maxUnsettledBytes);
+        return new Rules(raft, log, serving, changed, restores, mirrors, maxUnsettledBytes);
     }
 
     public Rules withRestores(RestoreRules changed) {
-        return new Rules(raft, log, serving, transactions, changed, maxUnsettledBytes);
+        return new Rules(raft, log, serving, transactions, changed, mirrors, maxUnsettledBytes);
+    }
+
+    public Rules withMirrors(MirrorRules changed) {
+        return new Rules(raft, log, serving, transactions, restores, changed, maxUnsettledBytes);
     }
 
     public Rules withMaxUnsettledBytes(long bytes) {
-        return new Rules(raft, log, serving, transactions, restores, bytes);
+        return new Rules(raft, log, serving, transactions, restores, mirrors, bytes);
     }
 }

@@ -51,6 +51,7 @@ public final class Shard {
     private final LogThrottle logThrottle;
     private final LogBursts logBursts;
     private final ReplicaUpkeep upkeep;
+    private final TailRemovals tailRemovals;
     private final Set<Replica> waited = new LinkedHashSet<>();
     private EventLoop.Timer timer;
     private long ticks;
@@ -110,6 +111,7 @@ public final class Shard {
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
         this.upkeep = new ReplicaUpkeep(loop, clock, memory, producerLimit);
+        this.tailRemovals = new TailRemovals(loop);
         this.host = new GroupHost(
                 nodeId,
                 new Outbox(transport, loop, allocator, lost),
@@ -118,6 +120,10 @@ public final class Shard {
                 (task, delayMs) -> loop.schedule(task, delayMs)::cancel,
                 allocator,
                 clock::nanoTime);
+    }
+
+    TailRemovals tailRemovals() {
+        return tailRemovals;
     }
 
     BatchWorkers workers() {

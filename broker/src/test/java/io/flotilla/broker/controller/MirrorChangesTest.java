@@ -349,8 +349,8 @@ class MirrorChangesTest {
     }
 
     private Optional<String> mirror(String link, String name) {
-        return controller.run(machine ->
-                machine.mirrorUpdates().create(link(link), new SourceTopic(name, new UUID(1, 1), 2, 2), NO_SETTINGS));
+        return controller.run(machine -> machine.mirrorUpdates()
+                .create(link(link), new SourceTopic(name, new UUID(1, 1), 2, 2), NO_SETTINGS, null));
     }
 
     private void deleteOrders() {

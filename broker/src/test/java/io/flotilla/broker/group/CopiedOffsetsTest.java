@@ -356,7 +356,29 @@ class CopiedOffsetsTest {
                 List.of(),
                 false,
                 List.of(),
+                false,
                 false);
+    }
+
+    @Test
+    void aCutRaisesASafeOffsetAndNeverLowersOne() {
+        copy(new CopyGroupOffsetsRequest.Offset(ID, 0, 30, "", false, 10, ""), false);
+        copy(new CopyGroupOffsetsRequest.Offset(ID, 0, 5, "", true, -1, ""), true);
+        assertThat(stored().offset()).isEqualTo(30);
+
+        copy(new CopyGroupOffsetsRequest.Offset(ID, 0, 20, "at the cut", true, -1, ""), true);
+        assertThat(stored().offset()).isEqualTo(20);
+        assertThat(stored().metadata()).isEqualTo("at the cut");
+    }
+
+    private void copy(CopyGroupOffsetsRequest.Offset offset, boolean atCut) {
+        var group = CopyGroupOffsetsRequest.Group.builder()
+                .groupId(GroupBed.GROUP)
+                .offsets(List.of(offset))
+                .atCut(atCut)
+                .build();
+        assertThat(bed.<ErrorCode>ask(machine -> machine.copyOffsets(++rounds, group)))
+                .isEqualTo(ErrorCode.NONE);
     }
 
     private ErrorCode copy(long offset) {
@@ -374,7 +396,7 @@ class CopiedOffsetsTest {
     }
 
     private void stage(MirrorStage stage) {
-        write(new MirrorTopic(topicId, "old", "source", ID, 1, stage, 1, List.of(), false, false).toRecord());
+        write(new MirrorTopic(topicId, "old", "source", ID, 1, stage, 1, List.of(), false, false, null).toRecord());
     }
 
     private void write(Message record) {

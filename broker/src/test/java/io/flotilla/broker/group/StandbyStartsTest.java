@@ -122,7 +122,7 @@ final class StandbyStartsTest {
     }
 
     private void stage(MirrorStage stage) {
-        write(new MirrorTopic(ID, "old", "source", ID, PARTITIONS, stage, 1, List.of(), false, false).toRecord());
+        write(new MirrorTopic(ID, "old", "source", ID, PARTITIONS, stage, 1, List.of(), false, false, null).toRecord());
     }
 
     private void write(Message record) {

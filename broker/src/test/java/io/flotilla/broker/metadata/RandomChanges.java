@@ -129,7 +129,11 @@ final class RandomChanges {
                     topic.partitions(),
                     random.longs(random.nextInt(3), 0, 1000).boxed().toList(),
                     random.nextBoolean(),
-                    random.nextBoolean());
+                    random.nextBoolean(),
+                    List.of(new ClusterMirrorTopicRecord.CutMark(1, 2, 3)),
+                    4,
+                    true,
+                    new byte[0]);
         }
         return random.nextInt(4) == 0
                 ? new ClusterMirrorLinkRemovalRecord(link)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ReplicaMirrorTest {
     private static final UUID SOURCE_TOPIC = new UUID(3, 4);
     private static final MirrorMark COPYING =
-            new MirrorMark(1, "source", SOURCE_TOPIC, MirrorMark.Progress.startingAt(0, 0), null, false);
+            new MirrorMark(1, "source", SOURCE_TOPIC, MirrorMark.Progress.startingAt(0, 0), List.of());
     private static final MirrorMark PROMOTED = COPYING.endedBy(new MirrorMark.Promoted(0));
     private static final TransactionMarker ABORT = new TransactionMarker(7, (short) 0, false, 0);
 
@@ -115,7 +115,7 @@ class ReplicaMirrorTest {
         UUID id = TestCluster.topicId(TestCluster.TOPIC);
         cluster.replica(1)
                 .assignMirror(new MirrorTopic(
-                        id, "link", "source", SOURCE_TOPIC, generation, stage, 1, List.of(), false, false));
+                        id, "link", "source", SOURCE_TOPIC, generation, stage, 1, List.of(), false, false, null));
     }
 
     private void assertReadOnly(int broker) {

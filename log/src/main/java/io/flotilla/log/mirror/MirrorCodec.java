@@ -7,12 +7,17 @@ import io.flotilla.wire.record.InvalidBatchException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes of a {@link MirrorMark}, in Raft entries and snapshots. The manual's page on storage has the layout. */
 public final class MirrorCodec {
-    private static final byte VERSION = 0;
+    private static final byte WITHOUT_CUTS = 0;
+    /** Only a copy that follows cuts has this version, so a cluster writes it from format version 10 on. */
+    private static final byte WITH_CUTS = 1;
+
     private static final byte COPYING = 0;
     private static final byte STOPPED = 1;
     private static final byte OPENING = 2;
@@ -41,7 +46,8 @@ public final class MirrorCodec {
     }
 
     static void write(ByteBuf out, MirrorMark mark) {
-        out.writeByte(VERSION).writeInt(mark.generation());
+        boolean hasCuts = mark.hold() != null || !mark.removals().isEmpty();
+        out.writeByte(hasCuts ? WITH_CUTS : WITHOUT_CUTS).writeInt(mark.generation());
         writeText(out, mark.sourceClusterId());
         out.writeLong(mark.sourceTopicId().getMostSignificantBits());
         out.writeLong(mark.sourceTopicId().getLeastSignificantBits());
@@ -59,11 +65,24 @@ public final class MirrorCodec {
             case null -> out.writeByte(COPYING);
         }
         out.writeBoolean(mark.clearsProducers());
+        if (hasCuts) {
+            writeCuts(out, mark.hold(), mark.removals());
+        }
+    }
+
+    private static void writeCuts(ByteBuf out, @Nullable Hold hold, List<Removal> removals) {
+        out.writeBoolean(hold != null);
+        if (hold != null) {
+            out.writeLong(hold.offset()).writeLong(hold.minCutOffset());
+        }
+        out.writeInt(removals.size());
+        removals.forEach(each ->
+                out.writeLong(each.startOffset()).writeLong(each.cutOffset()).writeLong(each.endOffset()));
     }
 
     static MirrorMark read(ByteBuf in) {
         byte version = in.readByte();
-        if (version != VERSION) {
+        if (version != WITHOUT_CUTS && version != WITH_CUTS) {
             throw new IllegalArgumentException("unknown version " + version);
         }
         return new MirrorMark(
@@ -79,7 +98,17 @@ public final class MirrorCodec {
                         in.readInt(),
                         in.readLong()),
                 readEnd(in),
-                in.readBoolean());
+                in.readBoolean(),
+                version == WITH_CUTS && in.readBoolean() ? new Hold(in.readLong(), in.readLong()) : null,
+                version == WITH_CUTS ? readRemovals(in) : List.of());
+    }
+
+    private static List<Removal> readRemovals(ByteBuf in) {
+        List<Removal> removals = new ArrayList<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            removals.add(new Removal(in.readLong(), in.readLong(), in.readLong()));
+        }
+        return List.copyOf(removals);
     }
 
     private static MirrorMark.@Nullable End readEnd(ByteBuf in) {

@@ -1,6 +1,8 @@
 package io.flotilla.log.mirror;
 
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param sourceTopicId zero if the source has no topic ids
  * @param end how the copy ended; null exactly while it goes on
  * @param clearsProducers whether this entry makes the log forget its producers and open transactions
+ * @param hold null until the copy follows its source's cuts, and from its promotion on
+ * @param removals those of all failovers, oldest first, because a replica may have been away since before any of them
  */
 public record MirrorMark(
         int generation,
@@ -17,9 +21,17 @@ public record MirrorMark(
         UUID sourceTopicId,
         Progress progress,
         @Nullable End end,
-        boolean clearsProducers) {
+        boolean clearsProducers,
+        @Nullable Hold hold,
+        List<Removal> removals) {
     /** The source's leader epoch is not known. */
     public static final int NO_EPOCH = -1;
+
+    /** The first mark of a generation. */
+    public MirrorMark(
+            int generation, String sourceClusterId, UUID sourceTopicId, Progress progress, List<Removal> removals) {
+        this(generation, sourceClusterId, sourceTopicId, progress, null, false, null, removals);
+    }
 
     /**
      * What a new leader needs to go on.
@@ -87,14 +99,51 @@ public record MirrorMark(
     }
 
     public MirrorMark with(Progress next) {
-        return new MirrorMark(generation, sourceClusterId, sourceTopicId, next, end, false);
+        return new MirrorMark(generation, sourceClusterId, sourceTopicId, next, end, false, hold, removals);
     }
 
     public MirrorMark endedBy(End next) {
-        return new MirrorMark(generation, sourceClusterId, sourceTopicId, progress, next, false);
+        return new MirrorMark(generation, sourceClusterId, sourceTopicId, progress, next, false, hold, removals);
     }
 
     public MirrorMark clearingProducers() {
-        return new MirrorMark(generation, sourceClusterId, sourceTopicId, progress, end, true);
+        return new MirrorMark(generation, sourceClusterId, sourceTopicId, progress, end, true, hold, removals);
+    }
+
+    public MirrorMark with(Hold next) {
+        return new MirrorMark(generation, sourceClusterId, sourceTopicId, progress, end, false, next, removals);
+    }
+
+    /** Begins the promotion at the copy's end. The removal, if there is one, takes the hold's place. */
+    public MirrorMark opening(long offset, @Nullable Removal removal) {
+        List<Removal> all =
+                Stream.concat(removals.stream(), Stream.ofNullable(removal)).toList();
+        return new MirrorMark(
+                generation, sourceClusterId, sourceTopicId, progress, new Opening(offset), false, null, all);
+    }
+
+    public boolean isHolding() {
+        return hold != null && hold.isActive();
+    }
+
+    /**
+     * The first offset that a failover may still remove, or {@link Long#MAX_VALUE}.
+     *
+     * @param releasedOffset the stable offset of any cut that the link has stored
+     */
+    public long heldOffset(long releasedOffset, long logStartOffset) {
+        if (hold == null || !hold.isActive()) {
+            return Long.MAX_VALUE;
+        }
+        // The records before a skip may have lost their markers, so no later cut releases them.
+        return logStartOffset < progress.resumeOffset() ? hold.offset() : Math.max(hold.offset(), releasedOffset);
+    }
+
+    /** After a promotion at {@code endOffset}: the offset below which the log has all that this generation copied. */
+    public long intactOffset(long endOffset) {
+        return removals.stream()
+                .mapToLong(Removal::startOffset)
+                .filter(start -> start >= progress.startOffset())
+                .reduce(endOffset, Math::min);
     }
 }

@@ -270,12 +270,17 @@ public final class LogState {
 
     /** Other replicas may hold other bytes below an offset. */
     private void altered(long offset) {
-        compaction = new CompactionMarks(compaction.cleanedTo(), Math.max(compaction.alteredTo(), offset));
+        compaction = compaction.withAlteredTo(Math.max(compaction.alteredTo(), offset));
+    }
+
+    /** The records that failovers gave up below an offset are gone from the files. */
+    public void removed(long offset) {
+        compaction = compaction.withRemovedTo(offset);
     }
 
     /** The keys of all records below an offset were looked at by a compaction. */
     public void cleaned(long offset) {
-        compaction = new CompactionMarks(Math.max(compaction.cleanedTo(), offset), compaction.alteredTo());
+        compaction = compaction.withCleanedTo(Math.max(compaction.cleanedTo(), offset));
         // Their records are gone. A later pass removes the markers, and a consumer must never get a range without its
         // marker.
         transactions().forgetAbortedBelow(offset);
@@ -350,7 +355,7 @@ public final class LogState {
         mirror.truncateFrom(index);
         lastIndex = index - 1;
         endOffset = offset;
-        compaction = new CompactionMarks(compaction.cleanedTo(), Math.min(compaction.alteredTo(), offset));
+        compaction = compaction.withAlteredTo(Math.min(compaction.alteredTo(), offset));
         assert holdsInvariants(segments.size() - 1);
         return removed;
     }

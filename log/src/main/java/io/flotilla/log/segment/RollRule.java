@@ -1,5 +1,6 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.wire.record.RecordBatch;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.NullMarked;
 public final class RollRule {
     /** A segment's timestamps may span the age of its newest record divided by this. */
     private static final int AGE_PER_SPAN = 4;
+
+    /** A failover rewrites the segments that hold its last records, while their consumers wait. */
+    private static final int MAX_HELD_SEGMENT_BYTES = 64 << 20;
 
     private RollRule() {}
 
@@ -22,10 +26,16 @@ public final class RollRule {
         return active.size() > 0
                 && !batch.isRaftEntry()
                 && (active.size() + batch.sizeInBytes() > config.segmentBytes()
+                        || (active.size() >= MAX_HELD_SEGMENT_BYTES && isHolding(state))
                         || nowMs - active.firstAppendMs() >= config.segmentMs()
                         || isMuchYounger(batch.latestTimestamp(), active, config, nowMs)
                         || batch.lastOffset() - active.baseOffset() > Integer.MAX_VALUE)
                 && state.endOffset() > active.baseOffset();
+    }
+
+    private static boolean isHolding(LogState state) {
+        MirrorMark mark = state.mirror().latest();
+        return mark != null && mark.isHolding();
     }
 
     /**

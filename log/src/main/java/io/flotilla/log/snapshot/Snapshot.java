@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
  * 2 {@link CompactionMarks} (cleaned to, altered to, int64 each). Version 4 adds transactions to the producers. Only a log that has some writes it, so
  * a broker of format version 1 can read all others. Version 5 adds the manifest ({@link ManifestCodec}), and only a tiered log writes it.
  * Version 6 adds the files of the {@link AbortIndex}, and only a log that has some writes it. Version 7 adds the {@link MirrorHistory}
- * of a log that is or was a mirror.
+ * of a log that is or was a mirror. Version 8 adds the third of the compaction's marks, once a failover has removed records.
  *
  * @param index last index it stands for
  * @param term term of the entry at that index
@@ -51,7 +51,8 @@ public record Snapshot(
         MirrorHistory mirror) {
 
     private static final int MAGIC = 0x464C534E;
-    private static final short VERSION = 7;
+    private static final short VERSION = 8;
+    private static final short SINCE_REMOVALS = 8;
     private static final short SINCE_MIRROR = 7;
     private static final short SINCE_ABORT_FILES = 6;
     private static final short SINCE_MANIFEST = 5;
@@ -89,6 +90,9 @@ public record Snapshot(
             producers.writeTo(out, index);
         }
         out.writeLong(compaction.cleanedTo()).writeLong(compaction.alteredTo());
+        if (version >= SINCE_REMOVALS) {
+            out.writeLong(compaction.removedTo());
+        }
         if (version >= SINCE_MANIFEST) {
             ManifestCodec.write(out, manifest);
         }
@@ -106,7 +110,9 @@ public record Snapshot(
 
     /** The oldest version that holds this state, so that older releases can read all that they know. */
     private short lowestVersion() {
-        if (!mirror.isEmpty()) {
+        if (compaction.removedTo() > 0) {
+            return SINCE_REMOVALS;
+        } else if (!mirror.isEmpty()) {
             return SINCE_MIRROR;
         } else if (!aborted().filesBelow(endOffset()).isEmpty()) {
             return SINCE_ABORT_FILES;
@@ -159,7 +165,8 @@ public record Snapshot(
                             ? ProducerState.readWithTransactions(in)
                             : ProducerState.readFrom(in, version >= SINCE_RECORDS_BEFORE),
                     version >= SINCE_COMPACTION
-                            ? new CompactionMarks(in.readLong(), in.readLong())
+                            ? new CompactionMarks(
+                                    in.readLong(), in.readLong(), version >= SINCE_REMOVALS ? in.readLong() : 0)
                             : CompactionMarks.NONE,
                     version >= SINCE_MANIFEST ? ManifestCodec.read(in) : Manifest.EMPTY,
                     version >= SINCE_MIRROR ? MirrorHistory.readFrom(in) : new MirrorHistory());

@@ -30,7 +30,7 @@ class SnapshotTest {
                         termStarts,
                         List.of(new Configuration(0, new byte[] {1, 2, 3})),
                         new ProducerState(),
-                        new CompactionMarks(5, 6),
+                        new CompactionMarks(5, 6, 0),
                         Manifest.EMPTY,
                         new MirrorHistory())
                 .encode();
@@ -46,7 +46,7 @@ class SnapshotTest {
         assertThat(snapshot.segments())
                 .containsExactly(new SegmentState(0, 1, 77, 5, 6), new SegmentState(8, 10, 0, -1, 8));
         assertThat(snapshot.configurations().get(0).bytes()).containsExactly(1, 2, 3);
-        assertThat(snapshot.compaction()).isEqualTo(new CompactionMarks(5, 6));
+        assertThat(snapshot.compaction()).isEqualTo(new CompactionMarks(5, 6, 0));
         assertThat(snapshot.encode()).isEqualTo(example());
     }
 

@@ -130,7 +130,7 @@ final class FetchPart {
         } else if (replica.redirectsConsumers() && (hasRack || offset() >= readableEnd)) {
             // Without a rack, the client may have chosen this very replica, and gets what it has.
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
-        } else if (offset() < replica.logStartOffset() || offset() > highWatermark && knowsTheEnd) {
+        } else if (offset() < replica.logStartOffset() || knowsTheEnd && offset() > replica.committedOffset()) {
             error = ErrorCode.OFFSET_OUT_OF_RANGE;
         } else {
             behind = offset() > highWatermark;

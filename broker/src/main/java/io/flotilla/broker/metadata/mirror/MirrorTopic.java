@@ -4,6 +4,7 @@ import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A topic that is or was a copy of the topic with the same name in another cluster. Immutable.
@@ -16,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  *     this list were added since, and start empty.
  * @param allowsSplitGroups whether its promotion goes on although a group has worked on both clusters
  * @param held whether it stays draining until an operator promotes it again; false in other stages
+ * @param cut null unless it follows its source's cuts. While it opens, the cut at which it ends
  */
 @NullMarked
 public record MirrorTopic(
@@ -28,7 +30,8 @@ public record MirrorTopic(
         int partitions,
         List<Long> adoptedAt,
         boolean allowsSplitGroups,
-        boolean held) {
+        boolean held,
+        @Nullable MirrorCut cut) {
     public MirrorTopic {
         adoptedAt = List.copyOf(adoptedAt);
     }
@@ -44,23 +47,54 @@ public record MirrorTopic(
                 record.partitions(),
                 record.adoptedAt(),
                 record.allowsSplitGroups(),
-                record.held());
+                record.held(),
+                MirrorCut.of(record));
     }
 
     public ClusterMirrorTopicRecord toRecord() {
-        return new ClusterMirrorTopicRecord(
+        ClusterMirrorTopicRecord.Builder record = ClusterMirrorTopicRecord.builder()
+                .topicId(topicId)
+                .link(link)
+                .sourceClusterId(sourceClusterId)
+                .sourceTopicId(sourceTopicId)
+                .generation(generation)
+                .stage(stage.code())
+                .partitions(partitions)
+                .adoptedAt(adoptedAt)
+                .allowsSplitGroups(allowsSplitGroups)
+                .held(held);
+        if (cut != null) {
+            cut.addTo(record);
+        }
+        return record.build();
+    }
+
+    /** Whether a failover can end at its cut. */
+    public boolean hasReachedCut() {
+        return cut != null && cut.reached();
+    }
+
+    /** Whether the other differs at most in its cut, which changes every few seconds. */
+    public boolean isLike(@Nullable MirrorTopic other) {
+        return other != null && withCut(other.cut).equals(other);
+    }
+
+    public MirrorTopic withCut(@Nullable MirrorCut next) {
+        return new MirrorTopic(
                 topicId,
                 link,
                 sourceClusterId,
                 sourceTopicId,
                 generation,
-                stage.code(),
+                stage,
                 partitions,
                 adoptedAt,
                 allowsSplitGroups,
-                held);
+                held,
+                next);
     }
 
+    /** The cut ends with the copy. */
     public MirrorTopic withStage(MirrorStage next) {
         return withStage(next, allowsSplitGroups, held);
     }
@@ -76,7 +110,8 @@ public record MirrorTopic(
                 partitions,
                 adoptedAt,
                 allowSplitGroups,
-                hold && next == MirrorStage.DRAINING);
+                hold && next == MirrorStage.DRAINING,
+                next == stage || next.copies() ? cut : null);
     }
 
     public MirrorTopic withPartitions(int count) {
@@ -90,6 +125,7 @@ public record MirrorTopic(
                 count,
                 adoptedAt,
                 allowsSplitGroups,
-                held);
+                held,
+                cut);
     }
 }

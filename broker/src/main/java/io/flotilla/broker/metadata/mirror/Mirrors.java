@@ -64,4 +64,16 @@ public record Mirrors(TreePMap<String, MirrorLink> links, TreePMap<UUID, MirrorT
         topics.values().forEach(topic -> records.add(topic.toRecord()));
         return records;
     }
+
+    /** The link's mirrors that are not opening or promoted, in the order of {@link #topicsOf}. */
+    public List<MirrorTopic> copyingOf(String link) {
+        return topicsOf(link).stream().filter(topic -> topic.stage().copies()).toList();
+    }
+
+    /** Whether the other differs at most in the mirrors' cuts. */
+    public boolean isLike(Mirrors other) {
+        return links.equals(other.links)
+                && topics.size() == other.topics.size()
+                && topics.values().stream().allMatch(topic -> topic.isLike(other.topic(topic.topicId())));
+    }
 }

@@ -43,7 +43,8 @@ public final class MirrorLinkComponent implements Component {
                 groups,
                 queues,
                 shares,
-                new RegexWorkers(parts.environment().scheduler().blocking()));
+                new RegexWorkers(parts.environment().scheduler().blocking()),
+                parts.rules().mirrors());
         this.metadata = parts.metadata();
         this.links = new Links(services, parts::leadsMetadata);
     }

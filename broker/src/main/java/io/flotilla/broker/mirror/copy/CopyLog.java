@@ -1,11 +1,15 @@
 package io.flotilla.broker.mirror.copy;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.log.mirror.MirrorMark.Progress;
+import io.flotilla.log.mirror.Removal;
 import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.log.producer.OpenTransaction;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import java.util.List;
 import java.util.Objects;
@@ -19,11 +23,13 @@ final class CopyLog {
     private final ReplicaView replica;
     private final MirrorTopic topic;
     private final int partition;
+    private final CopyHold hold;
 
     /** The highest log start that this leader has proposed. */
     private long proposedStart;
 
-    CopyLog(ReplicaView replica, MirrorTopic topic) {
+    CopyLog(ReplicaView replica, MirrorTopic topic, Clock clock) {
+        this.hold = new CopyHold(replica, clock);
         this.replica = replica;
         this.topic = topic;
         this.partition = replica.id().partition();
@@ -106,13 +112,17 @@ final class CopyLog {
         if (sourceStart <= position()) {
             return true;
         }
-        // The markers of open transactions may be lost. Their records must go first, or they would count as committed.
-        followStart(end);
         MirrorMark mark = Objects.requireNonNull(mark());
-        return isEmpty()
-                && replica.mirror()
-                        .append(mark.with(mark.progress().skipping(end, sourceStart))
-                                .clearingProducers());
+        if (hold.defersTrims(mark)) {
+            // A failover at the cut still needs the records, so they go with a later cut.
+            mark = hold.beforeSkip(mark);
+        } else if (!followStart(end) || !isEmpty()) {
+            // The markers of open transactions may be lost. Their records must go first, or they would count as
+            // committed.
+            return false;
+        }
+        return replica.mirror()
+                .append(mark.with(mark.progress().skipping(end, sourceStart)).clearingProducers());
     }
 
     /** The source took over an adopted log no earlier than this. */
@@ -126,16 +136,52 @@ final class CopyLog {
     }
 
     private MirrorMark first(Progress progress) {
-        return new MirrorMark(
-                topic.generation(), topic.sourceClusterId(), topic.sourceTopicId(), progress, null, false);
+        MirrorMark earlier = replica.mirror().latestMark();
+        List<Removal> removals = earlier == null
+                ? List.of()
+                : earlier.removals().stream()
+                        .filter(removal ->
+                                removal.endOffset() > replica.offsets().logStartOffset())
+                        .toList();
+        return new MirrorMark(topic.generation(), topic.sourceClusterId(), topic.sourceTopicId(), progress, removals);
     }
 
-    /** Deletes what the source has deleted, as far as it is copied. */
-    void followStart(long sourceStart) {
-        long start = Math.min(sourceStart, replica.offsets().logEndOffset());
-        if (start > Math.max(proposedStart, replica.offsets().logStartOffset())
-                && replica.mirror().startLogAt(start)) {
+    /** Deletes what the source has deleted, as far as it is copied and no failover needs it. */
+    boolean followStart(long sourceStart) {
+        return startAt(hold.limitTrim(Objects.requireNonNull(mark()), sourceStart));
+    }
+
+    private boolean startAt(long offset) {
+        long start = Math.min(offset, replica.offsets().logEndOffset());
+        if (start > Math.max(proposedStart, replica.offsets().logStartOffset())) {
+            if (!replica.mirror().startLogAt(start)) {
+                return false;
+            }
             proposedStart = start;
+        }
+        return true;
+    }
+
+    /** Follows the source's cuts from now on, if the link does. Call it before the batches of each fetch. */
+    boolean followCuts(long sourceEnd) {
+        MirrorMark mark = Objects.requireNonNull(mark());
+        return change(mark, hold.afterFetch(mark, sourceEnd));
+    }
+
+    /** See {@link CopyHold#before}. */
+    boolean holdFor(RecordBatch batch, boolean isCompacted, long sourceEnd) {
+        MirrorMark mark = Objects.requireNonNull(mark());
+        return change(mark, hold.before(mark, batch, isCompacted, sourceEnd));
+    }
+
+    private boolean change(MirrorMark mark, MirrorMark next) {
+        return Objects.equals(next.hold(), mark.hold()) || replica.mirror().append(next);
+    }
+
+    void describeHold(DescribeMirrorsResponse.Partition.Builder report) {
+        MirrorMark committed = replica.mirror().committedMark();
+        if (committed != null && committed.generation() == topic.generation()) {
+            hold.describe(committed, report);
         }
     }
 
@@ -173,7 +219,7 @@ final class CopyLog {
         return mark != null && mark.end() instanceof MirrorMark.Opening;
     }
 
-    /** Ends the copy, aborts the source's open transactions, and appends the entry that opens the partition. */
+    /** Ends the copy, at the metadata's cut if it has one. Aborts the source's open transactions, and appends the entry that opens the partition. */
     boolean promote() {
         MirrorMark latest = replica.mirror().latestMark();
         MirrorMark mark = mark();
@@ -189,8 +235,12 @@ final class CopyLog {
         }
         if (mark.end() instanceof MirrorMark.Opening opening) {
             end = opening.offset();
-        } else if (!replica.mirror().append(mark.endedBy(new MirrorMark.Opening(end)))) {
-            return false;
+        } else {
+            boolean started = !mark.isHolding() || startAt(hold.startAtPromotion(mark));
+            mark = mark.opening(end, hold.removal(mark, end));
+            if (!started || !replica.mirror().append(mark)) {
+                return false;
+            }
         }
         for (OpenTransaction open : replica.transactions().open()) {
             int coordinatorEpoch = Math.max(0, open.coordinatorEpoch());

@@ -103,6 +103,7 @@ final class FetchedBatches {
             return stop(Trouble.markerLost(base));
         }
         if (!replica.mirror().hasCapacity()
+                || !copy.holdFor(batch, compacted, highWatermark)
                 || !copy.enterEpoch(batch.partitionLeaderEpoch(), partition.completeMs())
                 || !replica.mirror().fillTo(kept ? base : next)
                 || (kept && !replica.mirror().appendCopy(bytesOf(batch)))) {

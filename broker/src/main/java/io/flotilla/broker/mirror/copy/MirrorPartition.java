@@ -49,6 +49,9 @@ final class MirrorPartition {
     /** The source's current leader epoch, by its metadata. */
     private int leaderEpoch = MirrorMark.NO_EPOCH;
 
+    /** The source's leader epoch of the last successful fetch. */
+    private int confirmedEpoch = MirrorMark.NO_EPOCH;
+
     private boolean needsProbe = true;
     private int uncommittedFetches;
     private long lastActiveNanos;
@@ -64,7 +67,7 @@ final class MirrorPartition {
         this.replica = replica;
         this.term = replica.term();
         this.topic = topic;
-        this.copy = new CopyLog(replica, topic);
+        this.copy = new CopyLog(replica, topic, clock);
         this.clock = clock;
         this.backoff = new Backoff(
                 link.get(ClientProperties.RETRY_BACKOFF_MS), link.get(ClientProperties.RETRY_BACKOFF_MAX_MS));
@@ -77,7 +80,7 @@ final class MirrorPartition {
         return replica;
     }
 
-    /** The mirror record as of this object's creation; only its stage and partition count may have changed. */
+    /** The mirror record as of this object's creation; only its stage, partition count and cut may have changed. */
     MirrorTopic topic() {
         return topic;
     }
@@ -221,7 +224,9 @@ final class MirrorPartition {
 
     // ---- trouble
 
-    void succeeded() {
+    /** A fetch from the source's leader of this epoch has found no divergence. */
+    void succeeded(int epoch) {
+        confirmedEpoch = epoch;
         trouble = null;
         backoff.reset();
     }
@@ -282,20 +287,26 @@ final class MirrorPartition {
                 .partition(index())
                 .leaderEpoch(term)
                 .startOffset(mark == null ? -1 : mark.progress().startOffset())
-                .copiedOffset(replica.highWatermark())
+                .copiedOffset(replica.committedOffset())
+                .sourceEpoch(confirmedEpoch)
                 .stableOffset(replica.lastStableOffset())
                 .logStartOffset(replica.logStartOffset())
                 .sourceEnd(lag.sourceEnd())
                 .sourceSeenMs(lag.sourceSeenMs())
-                .lagMs(lag.lagMs(replica.highWatermark(), clock.millis()))
+                .lagMs(lag.lagMs(replica.committedOffset(), clock.millis()))
                 .openTransactions(replica.openTransactions())
                 .skippedOffsets(mark == null ? 0 : mark.progress().skippedOffsets());
+        copy.describeHold(report);
         MirrorMark.End end = mark == null ? null : mark.end();
         if (mark != null
                 && end instanceof MirrorMark.Promoted promoted
-                && !replica.mirror().isClosed()) {
+                && !replica.mirror().isClosed()
+                && !replica.mirror().isRemoving()) {
             return report.state(CopyState.PROMOTED.code())
-                    .promotedAt(promoted.offset())
+                    .promotedAt(
+                            replica.mirror().rules().reportsRemovals()
+                                    ? mark.intactOffset(promoted.offset())
+                                    : promoted.offset())
                     .promotedEpoch(mark.progress().lastEpoch(promoted.offset()))
                     .build();
         }

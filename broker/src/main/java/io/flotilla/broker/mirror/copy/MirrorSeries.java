@@ -36,6 +36,10 @@ public final class MirrorSeries implements SeriesSource {
             "flotilla_mirror_return_behind",
             "1 if the source falls behind during a trial, or the way back is blocked",
             "link");
+    private static final Family CUT_MISSING = Family.gauge(
+            "flotilla_mirror_cut_missing",
+            "1 if a failover would split transactions, because the link reaches no cut",
+            "link");
 
     private final Copiers copiers;
     private final LinkReports reports;
@@ -57,7 +61,8 @@ public final class MirrorSeries implements SeriesSource {
                 LAG_SECONDS,
                 TOPIC_LAG_RECORDS,
                 TOPIC_LAG_SECONDS,
-                RETURN_BEHIND);
+                RETURN_BEHIND,
+                CUT_MISSING);
     }
 
     @Override
@@ -100,10 +105,13 @@ public final class MirrorSeries implements SeriesSource {
     private void addReturn(Samples samples, String link) {
         LinkReports.Report report = reports.report(link);
         if (report != null) {
-            boolean behind =
-                    report.hazards().stream().anyMatch(hazard -> hazard.kind().equals(LinkReports.RETURN_BEHIND));
-            samples.add(RETURN_BEHIND, behind ? 1 : 0, link);
+            samples.add(RETURN_BEHIND, has(report, LinkReports.RETURN_BEHIND), link);
+            samples.add(CUT_MISSING, has(report, LinkReports.NO_CUT), link);
         }
+    }
+
+    private static int has(LinkReports.Report report, String kind) {
+        return report.hazards().stream().anyMatch(hazard -> hazard.kind().equals(kind)) ? 1 : 0;
     }
 
     /** Stopped and promoted partitions follow no source, so they have no lag. */

@@ -202,7 +202,10 @@ final class SourceFetch {
             Answer answer = answers.element();
             MirrorPartition partition = answer.partition();
             boolean wanted = fetcher.wants(partition);
-            if (batches == null && wanted && isAsAsked(partition)) {
+            if (batches == null
+                    && wanted
+                    && isAsAsked(partition)
+                    && partition.copy().followCuts(answer.body().highWatermark())) {
                 batches = begin(answer);
             }
             if (batches != null && wanted && batches.appendNext()) {
@@ -250,7 +253,7 @@ final class SourceFetch {
         } else if (answer.records().isReadable() && copied.appendedBytes() == 0) {
             partition.backOff();
         } else {
-            partition.succeeded();
+            partition.succeeded(Objects.requireNonNull(positions.get(partition)).leaderEpoch());
         }
         if (sourceEnd == copy.position()) {
             // A source without records sends no batch that the gap would end at.

@@ -49,6 +49,7 @@ final class Adoption {
                 promotedAt.size(),
                 promotedAt,
                 false,
-                false));
+                false,
+                null));
     }
 }

@@ -51,7 +51,8 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
                         + (request.acls() < 0 ? "" : " acls=" + (request.acls() == 1))
                         + (request.bytesPerSecond() == 0 ? "" : " rate=" + request.bytesPerSecond())
                         + (request.allowSplitGroups() ? " allow-split-groups" : "")
-                        + (request.newestOffsets() ? " newest-offsets" : "");
+                        + (request.newestOffsets() ? " newest-offsets" : "")
+                        + (request.newestRecords() ? " newest-records" : "");
         return List.of(new Change("MIRROR_LINK", request.link(), detail, response.errorCode()));
     }
 

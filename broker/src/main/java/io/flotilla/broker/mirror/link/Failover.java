@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.wire.frame.ErrorCode;
@@ -15,7 +16,9 @@ import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsResponse;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Opens the selected mirrors, and lets groups resume from their safe or their newest progress in them. That choice is a round of its own, and
+ * Opens the selected mirrors at their cut, or with their newest records, and lets groups resume from their safe or their newest progress in them. That choice is a round of its own, and
  * no other round starts meanwhile.
  *
  * <p>Consumer groups stand at their newest offsets, so the safe choice rewinds them first. If that fails or the metadata leader changes, no
@@ -49,16 +52,75 @@ record Failover(
     }
 
     CompletableFuture<AlterMirrorResponse> run() {
-        if (request.dryRun() || !copiesSafeOffsets(services.image(), request.link())) {
-            return services.run(controller -> controller.mirrorLinks().failOver(request, selected, sourceLost));
+        if (request.dryRun()) {
+            return MirrorPartitions.local(services, request.link()).thenCompose(local -> {
+                Optional<String> refusal = refusal(copying(), local);
+                return services.run(controller -> controller.mirrorLinks().failOver(request, selected, sourceLost))
+                        .thenApply(plan -> refusal.map(why -> warn(plan, why)).orElse(plan));
+            });
         }
         return links.runAlone(
                 request.link(),
-                round -> request.newestOffsets()
-                        ? openAndAdvance(round)
-                        : MirrorPartitions.local(services, request.link())
-                                .thenCompose(local -> rewind(round, local))
-                                .thenCompose(nothing -> open(round)));
+                round -> MirrorPartitions.local(services, request.link())
+                        .thenCompose(local -> run(round, copying(), local)));
+    }
+
+    private CompletableFuture<AlterMirrorResponse> run(long round, List<MirrorTopic> mirrors, MirrorPartitions local) {
+        refusal(mirrors, local).ifPresent(why -> {
+            throw new ApiException(ErrorCode.POLICY_VIOLATION, why);
+        });
+        if (!copiesSafeOffsets(services.image(), request.link())) {
+            return open(round, mirrors);
+        }
+        return request.newestOffsets()
+                ? openAndAdvance(round, mirrors)
+                : raiseToCut(round, mirrors)
+                        .thenCompose(nothing -> rewind(round, mirrors, local))
+                        .thenCompose(nothing -> open(round, mirrors));
+    }
+
+    /** Why the failover needs the operator's choice, if it does. */
+    private Optional<String> refusal(List<MirrorTopic> mirrors, MirrorPartitions local) {
+        List<String> names = mirrors.stream()
+                .filter(mirror -> !mirror.hasReachedCut()
+                        && local.partitionsOf(mirror).anyMatch(DescribeMirrorsResponse.Partition::transactional))
+                .map(mirror -> services.image().topic(mirror.topicId()).name())
+                .sorted()
+                .toList();
+        return names.isEmpty() || request.newestRecords()
+                ? Optional.empty()
+                : Optional.of(
+                        "The failover could split transactions, because the link has no cut for "
+                                + GroupTopics.some(names)
+                                + ". Only a Flotilla source of format version 10 gives cuts. Add --newest-records to fail over all the same");
+    }
+
+    /** Makes the cut's offsets the groups' safe ones. That stays right if the failover fails, because the mirrors have their output. */
+    private CompletableFuture<Void> raiseToCut(long round, List<MirrorTopic> mirrors) {
+        CutOffsets offsets = new CutOffsets(services.image(), request.newestRecords() ? List.of() : mirrors);
+        if (offsets.groupIds().isEmpty()) {
+            return Futures.done();
+        }
+        MirrorLink link = services.image().mirrors().link(request.link());
+        String pattern = Objects.requireNonNullElse(link == null ? null : link.groups(), MirrorLink.ALL_GROUPS);
+        return services.matching(request.link(), pattern, offsets.groupIds())
+                .thenCompose(ids -> LocalGroups.send(
+                        services, round, ids.stream().map(offsets::toRequest).toList()))
+                .thenAccept(answers -> answers.stream()
+                        .filter(answer -> answer.error() != ErrorCode.NONE && !answer.isUsedHere())
+                        .findFirst()
+                        .ifPresent(answer -> {
+                            throw new ApiException(
+                                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                    "No mirror was opened, because the failover cannot rewind group "
+                                            + answer.group().groupId()
+                                            + ": its coordinator answered " + answer.error()
+                                            + ". Retry, or add --newest-offsets, with which groups may skip input");
+                        }));
+    }
+
+    private List<MirrorTopic> copying() {
+        return selectedMirrors().filter(mirror -> mirror.stage().copies()).toList();
     }
 
     private Stream<MirrorTopic> selectedMirrors() {
@@ -67,9 +129,8 @@ record Failover(
                 .filter(mirror -> selected.test(image.topic(mirror.topicId()).name()));
     }
 
-    private CompletableFuture<Void> rewind(long round, MirrorPartitions local) {
-        List<CopyGroupOffsetsRequest.Rewind> mirrors = selectedMirrors()
-                .filter(mirror -> mirror.stage().copies())
+    private CompletableFuture<Void> rewind(long round, List<MirrorTopic> copying, MirrorPartitions local) {
+        List<CopyGroupOffsetsRequest.Rewind> mirrors = copying.stream()
                 .map(mirror -> new CopyGroupOffsetsRequest.Rewind(mirror.topicId(), logStarts(mirror, local)))
                 .toList();
         if (mirrors.isEmpty()) {
@@ -89,13 +150,13 @@ record Failover(
     }
 
     /** Includes the mirrors that are opening already, because the request may repeat one that a new metadata leader interrupted. */
-    private CompletableFuture<AlterMirrorResponse> openAndAdvance(long round) {
+    private CompletableFuture<AlterMirrorResponse> openAndAdvance(long round, List<MirrorTopic> copying) {
         List<UUID> mirrors = selectedMirrors()
                 .filter(mirror -> mirror.stage() != MirrorStage.PROMOTED)
                 .map(MirrorTopic::topicId)
                 .toList();
         var advance = new CopyGroupOffsetsRequest(round, List.of(), List.of(), mirrors);
-        return open(round)
+        return open(round, copying)
                 .thenCompose(opened -> mirrors.isEmpty() || opened.errorCode() != ErrorCode.NONE.code()
                         ? CompletableFuture.completedFuture(opened)
                         : missedPartitions(ShareCoordinators.TOPIC, advance, CopyGroupOffsetsResponse::advanced)
@@ -105,7 +166,13 @@ record Failover(
     private static AlterMirrorResponse warnOfRepeats(AlterMirrorResponse opened, long missedPartitions) {
         String warning = "The queues in " + missedPartitions + " of the partitions of " + ShareCoordinators.TOPIC
                 + " resume from their safe state, and may repeat finished jobs. Those partitions have no leader";
+        return warn(opened, warning);
+    }
+
+    private static AlterMirrorResponse warn(AlterMirrorResponse opened, String warning) {
         return AlterMirrorResponse.builder()
+                .errorCode(opened.errorCode())
+                .errorMessage(opened.errorMessage())
                 .sourceClusterId(opened.sourceClusterId())
                 .topics(opened.topics())
                 .warnings(Stream.concat(opened.warnings().stream(), Stream.of(warning))
@@ -137,14 +204,15 @@ record Failover(
                 .toList();
     }
 
-    private CompletableFuture<AlterMirrorResponse> open(long round) {
+    private CompletableFuture<AlterMirrorResponse> open(long round, List<MirrorTopic> expected) {
         return services.run(controller -> {
-            // Another leader's round may have undone the rewind.
+            // Another leader's round may have undone the rewind, and another cut would not match it.
             return controller.term() == Links.termOf(round)
+                            && controller.mirrorLinks().areCopying(request.link(), selected, expected)
                     ? controller.mirrorLinks().failOver(request, selected, sourceLost)
                     : Outcome.read(AlterMirrorResponse.builder()
                             .errorCode(ErrorCode.NOT_CONTROLLER.code())
-                            .errorMessage("The metadata leader changed during the failover; repeat it")
+                            .errorMessage("The metadata leader or the mirrors changed during the failover; repeat it")
                             .build());
         });
     }

@@ -14,6 +14,7 @@ import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.regex.RegexWorkers;
+import io.flotilla.broker.replica.MirrorRules;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareOffsets;
@@ -40,7 +41,8 @@ public record LinkServices(
         GroupCoordinators groups,
         ShareCoordinators queues,
         ShareOffsets shares,
-        RegexWorkers expressions) {
+        RegexWorkers expressions,
+        MirrorRules rules) {
 
     MetadataImage image() {
         return view.image();

@@ -34,6 +34,7 @@ final class LinkSync {
     private final String sourceClusterId;
     private final SourceCluster source;
     private final SourceClosing closing;
+    private final LinkCuts cuts;
     private final Draining draining = new Draining();
     private final GroupSettingSync groupSettings = new GroupSettingSync();
     private final SafeOffsets safeOffsets = new SafeOffsets(List.of());
@@ -48,7 +49,7 @@ final class LinkSync {
     private boolean closed;
     private long finishedNanos;
 
-    /** As of the last round's start. */
+    /** As of the last round's start, except for the cuts. */
     private @Nullable Mirrors seen;
 
     LinkSync(LinkServices services, MirrorLink link) {
@@ -56,10 +57,15 @@ final class LinkSync {
         this.sourceClusterId = link.sourceClusterId();
         this.source = services.source(link.name(), sourceClusterId);
         this.closing = new SourceClosing(services, source);
+        this.cuts = new LinkCuts(services, services.source(link.name(), sourceClusterId));
     }
 
     SourceClosing closing() {
         return closing;
+    }
+
+    LinkCuts cuts() {
+        return cuts;
     }
 
     /** Any thread. */
@@ -75,6 +81,7 @@ final class LinkSync {
     @SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
     void poll(MetadataImage image, MirrorLink link, Supplier<CompletableFuture<Long>> nextRound) {
         closing.poll(link);
+        cuts.poll(image, link);
         if (running || !isDue(image.mirrors(), link)) {
             return;
         }
@@ -109,13 +116,15 @@ final class LinkSync {
     void close() {
         closed = true;
         source.close();
+        cuts.close();
     }
 
     @SuppressWarnings("ReferenceEquality") // images share the object until it changes
     private boolean isDue(Mirrors mirrors, MirrorLink link) {
-        if (mirrors != seen || requested != null) {
+        if (seen == null || (mirrors != seen && !mirrors.isLike(seen)) || requested != null) {
             return true;
         }
+        seen = mirrors;
         long idleMs =
                 TimeUnit.NANOSECONDS.toMillis(services.environment().clock().nanoTime() - finishedNanos);
         return idleMs >= services.config().get(MirrorLinkProperties.SYNC_INTERVAL_MS)
@@ -128,7 +137,7 @@ final class LinkSync {
     private CompletableFuture<Report> run(Round round) {
         AclSync acls = new AclSync(round);
         return acls.run()
-                .thenCompose(nothing -> new TopicSync(round, acls).run())
+                .thenCompose(nothing -> new TopicSync(round, acls, cuts).run())
                 .thenCompose(
                         nothing -> MirrorPartitions.local(services, round.link().name()))
                 .thenCompose(local -> LateRecords.report(round, local)

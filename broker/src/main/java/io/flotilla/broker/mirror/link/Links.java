@@ -69,13 +69,15 @@ public final class Links implements LinkReports {
         Report last = sync == null ? LinkSync.UNKNOWN : sync.status();
         List<DescribeMirrorsResponse.Hazard> refusals =
                 sync == null ? List.of() : sync.closing().refusals();
+        List<DescribeMirrorsResponse.Hazard> noCut =
+                sync == null ? List.of() : sync.cuts().hazards();
         return new Report(
                 last.problem(),
                 last.lastSyncMs(),
                 last.copiedGroups(),
                 Stream.concat(openings.notices(link).stream(), last.notices().stream())
                         .toList(),
-                Stream.of(trials.hazard(link).stream().toList(), refusals, last.hazards())
+                Stream.of(trials.hazard(link).stream().toList(), refusals, noCut, last.hazards())
                         .flatMap(List::stream)
                         .toList());
     }
@@ -83,8 +85,8 @@ public final class Links implements LinkReports {
     @Override
     public CompletableFuture<List<DescribeMirrorsResponse.Group>> rewinds(String link) {
         MetadataImage image = services.image();
-        Map<UUID, String> mirrors = image.mirrors().topicsOf(link).stream()
-                .filter(mirror -> mirror.stage().copies())
+        List<MirrorTopic> copying = image.mirrors().copyingOf(link);
+        Map<UUID, String> mirrors = copying.stream()
                 .map(MirrorTopic::topicId)
                 .collect(Collectors.toMap(id -> id, id -> image.topic(id).name()));
         if (mirrors.isEmpty() || !Failover.copiesSafeOffsets(image, link)) {
@@ -92,14 +94,15 @@ public final class Links implements LinkReports {
         }
         var groups = services.groups()
                 .readAll(machine -> Outcome.read(machine.failoverRewinds().describe(mirrors.keySet())))
+                .thenApply(all -> new CutOffsets(image, copying)
+                        .applyTo(all.stream().flatMap(List::stream).toList()))
                 .exceptionally(failure -> List.of());
         var queues = services.queues()
                 .readAll(machine -> Outcome.read(machine.describeRewinds(mirrors)))
                 .exceptionally(failure -> List.of());
         return groups.thenCombine(
                 queues,
-                (some, more) -> Stream.concat(some.stream(), more.stream())
-                        .flatMap(List::stream)
+                (some, more) -> Stream.concat(some.stream(), more.stream().flatMap(List::stream))
                         .toList());
     }
 

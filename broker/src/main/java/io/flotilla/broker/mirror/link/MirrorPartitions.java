@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the brokers of a cluster report about its mirrors, merged. */
@@ -64,6 +66,13 @@ final class MirrorPartitions {
     /** Returns the report of the partition's newest leader; null if none answered. */
     DescribeMirrorsResponse.@Nullable Partition partition(UUID topicId, int partition) {
         return partitions.get(new PartitionId(topicId, partition));
+    }
+
+    /** Returns the reports of a mirror's partitions that have one. */
+    Stream<DescribeMirrorsResponse.Partition> partitionsOf(MirrorTopic mirror) {
+        return IntStream.range(0, mirror.partitions())
+                .boxed()
+                .flatMap(number -> Stream.ofNullable(partition(mirror.topicId(), number)));
     }
 
     private void add(DescribeMirrorsResponse.Topic topic) {

@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicKind;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.mirror.MirrorCut;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
@@ -38,8 +39,10 @@ final class TopicSync {
     private final LinkServices services;
     private final MirrorLink link;
     private final AclSync acls;
+    private final LinkCuts cuts;
 
-    TopicSync(Round round, AclSync acls) {
+    TopicSync(Round round, AclSync acls, LinkCuts cuts) {
+        this.cuts = cuts;
         this.acls = acls;
         this.round = round;
         this.services = round.services();
@@ -170,9 +173,10 @@ final class TopicSync {
         }
         if (mirror == null) {
             // With this cluster's default retention instead of the source's, the mirror could delete records.
+            MirrorCut cut = cuts.cutOfNewMirror(source.id(), source.partitions());
             return settings == null
                     ? Futures.done()
-                    : update(Notices.Kind.TOPIC, name, updates -> updates.create(link, source, settings));
+                    : update(Notices.Kind.TOPIC, name, updates -> updates.create(link, source, settings, cut));
         }
         Map<String, String> current = round.image().topic(name).configs();
         List<String> missing = settings == null ? List.of() : settings.missingFrom(current);

@@ -8,6 +8,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.mirror.rules.SourceVersions;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.handshake.BrokerVersions;
@@ -85,7 +86,8 @@ final class Handshake {
 
     /** Returns the newest version that both sides have, up to {@code highest}; throws {@link SourceException} if there is none. */
     short version(ApiKey api, int highest) {
-        if (api == ApiKey.DESCRIBE_MIRRORS && versions.supports(Feature.FORMAT.title(), FIRST_FORMAT_WITH_MIRRORS)) {
+        int format = api == ApiKey.REQUEST_CUT ? FormatGate.MIRROR_CUTS.since() : FIRST_FORMAT_WITH_MIRRORS;
+        if (api.isPrivate() && versions.supports(Feature.FORMAT.title(), format)) {
             // ApiVersions lists no private API.
             return api.lowestVersion();
         }

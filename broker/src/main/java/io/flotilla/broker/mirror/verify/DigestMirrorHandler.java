@@ -100,10 +100,10 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
             return 0;
         }
         if (mark.end() instanceof MirrorMark.Opening opening) {
-            return Math.min(opening.offset(), replica.highWatermark());
+            return Math.min(mark.intactOffset(opening.offset()), replica.highWatermark());
         }
         if (mark.end() instanceof MirrorMark.Promoted promoted) {
-            return Math.min(promoted.offset(), replica.highWatermark());
+            return Math.min(mark.intactOffset(promoted.offset()), replica.highWatermark());
         }
         return replica.highWatermark();
     }

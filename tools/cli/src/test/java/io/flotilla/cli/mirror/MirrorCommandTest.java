@@ -51,9 +51,10 @@ class MirrorCommandTest extends CommandFixture {
 
         assertThat(kafka.requests(AlterMirrorRequest.class))
                 .containsExactly(
-                        new AlterMirrorRequest("old", (byte) 0, "o.*", ".*", (byte) 1, 2 << 20, false, false, false),
-                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) 0, 0, false, false, false),
-                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) -1, -1, false, false, false));
+                        new AlterMirrorRequest(
+                                "old", (byte) 0, "o.*", ".*", (byte) 1, 2 << 20, false, false, false, false),
+                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) 0, 0, false, false, false, false),
+                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) -1, -1, false, false, false, false));
     }
 
     @Test

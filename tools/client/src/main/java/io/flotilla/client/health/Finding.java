@@ -121,6 +121,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "Move the clients to the standby and mirror back, or run `flotilla mirror reopen`; see docs/operate/standby.md."),
         MIRROR_GROUP_SPLIT(Severity.WARNING, "They repeat or skip records. `flotilla mirror status` says what to do."),
         MIRROR_INCOMPLETE(Severity.WARNING, "A failover would lack them. `flotilla mirror status` says what to do."),
+        MIRROR_CUT_MISSING(Severity.WARNING, "`flotilla mirror status` says what the link waits for."),
         MIRROR_RETURN_BEHIND(
                 Severity.WARNING,
                 "Fix the cause and keep `flotilla mirror return --follow` running, or stay here with `flotilla mirror end-trial NAME`."),

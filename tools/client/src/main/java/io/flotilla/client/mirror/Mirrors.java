@@ -92,7 +92,8 @@ public final class Mirrors {
                 selection.bytesPerSecond() == null ? 0 : selection.bytesPerSecond(),
                 dryRun,
                 action == Action.PROMOTE_WITH_SPLIT_GROUPS,
-                action == Action.FAIL_OVER_WITH_NEWEST_OFFSETS);
+                action == Action.FAIL_OVER_WITH_NEWEST_OFFSETS,
+                false);
         return client.retrying(() -> {
             AlterMirrorResponse response = client.call(request);
             client.check(
