@@ -7,14 +7,12 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
-import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
-import io.flotilla.wire.message.BrokerState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +47,7 @@ public final class Balancer {
     private final Observer observer;
     private final MetadataLeader controller;
     private final Supplier<@Nullable ReplicaView> metadataLog;
+    private final MetadataLeadership leadership;
     private final TransferQueue transfers;
     private final DirectoryRequests directories;
     private final Counter started;
@@ -68,6 +67,7 @@ public final class Balancer {
             Observer observer,
             MetadataLeader controller,
             Supplier<@Nullable ReplicaView> metadataLog,
+            MetadataLeadership leadership,
             TransferQueue transfers,
             DirectoryRequests directories,
             Metrics metrics) {
@@ -75,6 +75,7 @@ public final class Balancer {
         this.observer = observer;
         this.controller = controller;
         this.metadataLog = metadataLog;
+        this.leadership = leadership;
         this.transfers = transfers;
         this.directories = directories;
         this.ticks = PeriodicTask.everyAsync(loop, TICK_MS, this::tick);
@@ -120,22 +121,13 @@ public final class Balancer {
                 || !Collections.disjoint(
                         state.states().keySet(), image.brokers().keySet());
         idleMs += TICK_MS;
-        if ((!urgent && idleMs < observer.settings().checkMs()) || handsOver(log, state)) {
+        BalanceSettings settings = observer.settings();
+        if ((!urgent && idleMs < settings.checkMs())
+                || leadership.handOver(log, settings.imbalancePercent() < BalanceSettings.NEVER)) {
             return DONE;
         }
         idleMs = 0;
         return round(log, state.requested(), urgent).exceptionally(Balancer::ignoreLostLeadership);
-    }
-
-    /** A broker that is not active gives up the leadership of the metadata too, unless fewer brokers could follow then. */
-    private boolean handsOver(ReplicaView log, BalanceState state) {
-        Fitness fitness = observer.fitness();
-        return state.stateOf(log.leaderId()) != BrokerState.ACTIVE
-                && log.leadership()
-                        .handOver(
-                                voter -> state.stateOf(voter) == BrokerState.ACTIVE
-                                        && fitness.brokenLinksOf(voter) <= fitness.brokenLinksOf(log.leaderId()),
-                                "it is being drained");
     }
 
     private CompletableFuture<Void> round(ReplicaView log, boolean requested, boolean urgent) {

@@ -45,10 +45,6 @@ public final class Observer {
         return view.image();
     }
 
-    Fitness fitness() {
-        return fitness;
-    }
-
     BalanceSettings settings() {
         return settings.apply(image());
     }

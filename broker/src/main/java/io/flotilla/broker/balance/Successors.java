@@ -11,44 +11,68 @@ import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.BrokerState;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Where a stopping broker's leaderships should go, so that the balancer need not move them a second time. Immutable. */
+/**
+ * Where a leadership should go when its broker stops or fails, so that the balancer need not move it a second time. The cluster metadata
+ * follows {@code default.leaders.preference}. Immutable.
+ */
 @NullMarked
 public record Successors(MetadataImage image, ConfigLayers layers, NodeSet unfit) {
-    /** Returns a partition's replicas on fit, active brokers, one set for each rank of its topic's leader racks, the best first. */
+    /** Returns a partition's replicas on fit, active brokers, one set for each rank of its leader racks, the best first. */
     public List<Set<Integer>> of(PartitionId partition) {
-        TopicInfo topic = image.topic(partition.topicId());
-        if (topic == null || !topic.hasPartition(partition.partition())) {
-            return List.of();
-        }
-        LeaderPreference preference = TopicProperties.LEADERS_PREFERENCE.value(topic.configs(), layers);
+        IntUnaryOperator ranks = ranks(partition);
         SortedMap<Integer, Set<Integer>> byRank = new TreeMap<>();
-        for (int id : topic.assignments().get(partition.partition()).target()) {
-            BrokerInfo broker = image.brokers().get(id);
-            if (broker != null && !unfit.contains(id) && image.balance().stateOf(id) == BrokerState.ACTIVE) {
-                byRank.computeIfAbsent(preference.rank(broker.rack()), rank -> new TreeSet<>())
+        for (int id : replicas(partition)) {
+            if (image.brokers().containsKey(id) && !unfit.contains(id) && isActive(id)) {
+                byRank.computeIfAbsent(ranks.applyAsInt(id), rank -> new TreeSet<>())
                         .add(id);
             }
         }
         return List.copyOf(byRank.values());
     }
 
+    /** Returns each broker's {@link LeaderPreference#rank} for a partition, fit or not. A broker that is not active counts as unlisted. */
+    public IntUnaryOperator ranks(PartitionId partition) {
+        LeaderPreference preference = preference(partition);
+        return id -> {
+            BrokerInfo broker = image.brokers().get(id);
+            return preference.rank(broker != null && isActive(id) ? broker.rack() : null);
+        };
+    }
+
+    LeaderPreference preference(PartitionId partition) {
+        TopicInfo topic = image.topic(partition.topicId());
+        return TopicProperties.LEADERS_PREFERENCE.value(topic == null ? Map.of() : topic.configs(), layers);
+    }
+
+    private boolean isActive(int broker) {
+        return image.balance().stateOf(broker) == BrokerState.ACTIVE;
+    }
+
+    /** Without a preference, the metadata has nothing to spread, and goes to whichever voter has most of its log. */
+    private List<Integer> replicas(PartitionId partition) {
+        if (partition.equals(PartitionId.METADATA)) {
+            return preference(partition).isNone() ? List.of() : image.metadataVoters();
+        }
+        TopicInfo topic = image.topic(partition.topicId());
+        return topic == null || !topic.hasPartition(partition.partition())
+                ? List.of()
+                : topic.assignments().get(partition.partition()).target();
+    }
+
     /** Returns the available brokers of the best rank that has any, or else all available replicas. */
     public Set<Integer> best(PartitionId partition, IntPredicate available) {
-        TopicInfo topic = image.topic(partition.topicId());
-        if (topic == null || !topic.hasPartition(partition.partition())) {
-            return Set.of();
-        }
-        List<Integer> replicas = topic.assignments().get(partition.partition()).target();
-        return Stream.<Collection<Integer>>concat(of(partition).stream(), Stream.of(replicas))
+        return Stream.<Collection<Integer>>concat(of(partition).stream(), Stream.of(replicas(partition)))
                 .map(brokers -> brokers.stream().filter(available::test).collect(Collectors.toSet()))
                 .filter(brokers -> !brokers.isEmpty())
                 .findFirst()

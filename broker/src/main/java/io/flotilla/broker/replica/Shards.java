@@ -24,6 +24,7 @@ import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.rate.RateLimiter;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.GroupId;
+import io.flotilla.raft.host.LeaderRanks;
 import io.flotilla.raft.host.NodeMonitor;
 import io.flotilla.raft.host.OpenElsewhere;
 import io.flotilla.raft.host.Outbox;
@@ -329,6 +330,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     /** See {@link GroupHost#setUnfit}. */
     public void setUnfit(NodeSet brokers) {
         shards.forEach(shard -> shard.loop().execute(() -> shard.host().setUnfit(brokers)));
+    }
+
+    /** See {@link GroupHost#setLeaderRanks}. */
+    public void setLeaderRanks(LeaderRanks ranks) {
+        shards.forEach(shard -> shard.host().setLeaderRanks(ranks));
     }
 
     // ---- other brokers' lives

@@ -5,6 +5,7 @@ import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.quorum.VoteResult;
 import io.flotilla.raft.trust.Trust.Event;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** The election timer, the votes this replica collects, and the votes it gives. Who becomes what is the core's affair. */
@@ -20,6 +21,12 @@ final class Election {
 
     /** A longer sync, in election timeouts, was a stall and says nothing about the other voters' disks. */
     private static final int MAX_SYNC_TIMEOUTS = 8;
+
+    /**
+     * The election timeouts that a replica leaves to a better leader. That one's timer takes up to two, and it may notice the loss of the
+     * leader a heartbeat later.
+     */
+    private static final int TIMEOUTS_TO_YIELD = 3;
 
     private final Replica replica;
     private final Lease lease;
@@ -48,11 +55,18 @@ final class Election {
     /** Somebody who has less of the log has asked for this replica's vote since it last heard of a leader. */
     private boolean isNeeded;
 
+    private BooleanSupplier isOutranked = () -> false;
+
     Election(Replica replica, Lease lease, RandomGenerator random) {
         this.lease = lease;
         this.replica = replica;
         this.random = random;
         restartTimer();
+    }
+
+    /** See {@link RaftCore#yieldWhile}. */
+    void yieldWhile(BooleanSupplier outranked) {
+        isOutranked = outranked;
     }
 
     /** A new random timeout in [T, 2T), so that candidates rarely collide (Raft 5.2). */
@@ -92,11 +106,20 @@ final class Election {
             syncTicks = Math.min(syncTicks + 1, MAX_SYNC_TIMEOUTS * replica.options.electionTimeoutTicks());
             return false;
         }
-        boolean isOver = ++elapsedTicks >= timeoutTicks + ticksForOtherSyncs();
+        int overdueTicks = ++elapsedTicks - timeoutTicks - ticksForOtherSyncs();
+        boolean isOver = overdueTicks >= 0 && !yields(overdueTicks);
         if (isOver) {
             patience = isAwaitingVotes() ? Math.min(2 * patience, MOST_PATIENCE) : 1;
         }
         return isOver;
+    }
+
+    /** A replica that already stands does not yield, nor does one that has more of the log than a candidate. */
+    private boolean yields(int overdueTicks) {
+        return poll == null
+                && !isNeeded
+                && overdueTicks < TIMEOUTS_TO_YIELD * replica.options.electionTimeoutTicks()
+                && isOutranked.getAsBoolean();
     }
 
     /** Other voters probably sync as slowly as this one, and may have to finish another sync first. */

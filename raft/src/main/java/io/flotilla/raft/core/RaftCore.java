@@ -8,6 +8,7 @@ import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.trust.Trust;
 import io.flotilla.raft.trust.Trust.Event;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
@@ -154,6 +155,16 @@ public final class RaftCore implements QuorumView {
      */
     public boolean stepDown() {
         return roles.stepDown();
+    }
+
+    /**
+     * Delays this replica's elections by a few timeouts while another voter should lead instead. That changes no vote, so this replica
+     * still wins if the other cannot.
+     *
+     * @param isOutranked asked only when the election timer has expired
+     */
+    public void yieldWhile(BooleanSupplier isOutranked) {
+        election.yieldWhile(isOutranked);
     }
 
     /** The voter that has most of the log, of those that are allowed and could take over, or {@link #NO_NODE}. */

@@ -74,6 +74,7 @@ public final class GroupHost {
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
     private NodeSet unfit = NodeSet.EMPTY;
+    private volatile LeaderRanks leaderRanks = LeaderRanks.EQUAL;
     private NodeSet congested = NodeSet.EMPTY;
     private Predicate<GroupId> isMovingHere = id -> false;
     private Runnable onBusy = () -> {};
@@ -394,6 +395,15 @@ public final class GroupHost {
 
     NodeSet unfit() {
         return unfit;
+    }
+
+    /** Has the replicas of the best rank stand first when a group has no leader. Any thread. */
+    public void setLeaderRanks(LeaderRanks ranks) {
+        leaderRanks = ranks;
+    }
+
+    LeaderRanks leaderRanks() {
+        return leaderRanks;
     }
 
     /** Names the brokers whose messages take seconds. No follower serves consumers across such a link, on either end. */

@@ -65,6 +65,7 @@ public final class RaftGroup implements LeaderControl {
         this.host = host;
         this.options = options;
         this.succession = new Succession(core, host, id, options);
+        core.yieldWhile(succession::isOutranked);
         this.witness = new ElectionWitness(core, host.nodeId());
         this.driver = new GroupDriver(this, storage, listener, outbox, host, succession, witness);
     }

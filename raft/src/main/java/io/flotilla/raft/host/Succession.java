@@ -5,10 +5,12 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.NodeSet;
+import java.util.function.IntUnaryOperator;
 
 /**
- * Who stands for election without waiting for a timeout: the preferred replica of a fresh or restarted group, and one of those left when a
- * leader's broker is gone. Saves time, decides nothing: if it does not win, the timers go on as always.
+ * Who stands for election without waiting for a timeout: the preferred replica of a fresh or restarted group, and one of the best
+ * {@linkplain LeaderRanks rank} when a leader's broker is gone.
+ * Saves time, decides nothing: if it does not win, the timers go on as always.
  */
 final class Succession {
     /** How long the other replicas of a fresh group leave the first election to the one that stands. */
@@ -132,7 +134,33 @@ final class Succession {
         if (!host.unfit().containsAll(candidates)) {
             candidates = candidates.minus(host.unfit());
         }
-        return !candidates.isEmpty()
-                && candidates.get(Math.floorMod(id.partition(), candidates.size())) == host.nodeId();
+        if (!candidates.contains(host.nodeId())) {
+            return false;
+        }
+        NodeSet best = bestOf(candidates);
+        return best.get(Math.floorMod(id.partition(), best.size())) == host.nodeId();
+    }
+
+    /** Whether a voter of a better rank is fit and has its replica open. */
+    boolean isOutranked() {
+        NodeSet voters = core.configuration().allVoters();
+        NodeSet down = voters.minus(core.peersUp());
+        return !bestOf(voters.minus(down).minus(host.unfit()).with(host.nodeId()))
+                .contains(host.nodeId());
+    }
+
+    private NodeSet bestOf(NodeSet nodes) {
+        IntUnaryOperator ranks = host.leaderRanks().in(id);
+        NodeSet best = NodeSet.EMPTY;
+        int bestRank = Integer.MAX_VALUE;
+        for (int i = 0; i < nodes.size(); i++) {
+            int rank = ranks.applyAsInt(nodes.get(i));
+            if (rank < bestRank) {
+                bestRank = rank;
+                best = NodeSet.EMPTY;
+            }
+            best = rank == bestRank ? best.with(nodes.get(i)) : best;
+        }
+        return best;
     }
 }

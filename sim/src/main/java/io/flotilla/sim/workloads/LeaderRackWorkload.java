@@ -3,6 +3,7 @@ package io.flotilla.sim.workloads;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimBroker;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who keeps changing the leader preference of topics and of the cluster. After healing, every partition that is not
- * pinned must be led in the best rack in which it has a replica.
+ * An operator who keeps changing the leader preference of topics and of the cluster. After healing, the metadata and every
+ * partition that is not pinned must be led in the best rack in which they have a replica.
  */
 @NullMarked
 public final class LeaderRackWorkload implements Workload {
@@ -94,15 +95,23 @@ public final class LeaderRackWorkload implements Workload {
     }
 
     private static boolean isWellLed(MetadataImage image, Replica replica, int leader) {
+        String byDefault = image.clusterConfigs().getOrDefault(DEFAULT, "none");
+        if (replica.id().equals(PartitionId.METADATA)) {
+            return isBest(image, byDefault, leader, image.metadataVoters());
+        }
         TopicInfo topic = image.topic(replica.id().topicId());
         int partition = replica.id().partition();
         if (topic == null || !topic.hasPartition(partition) || image.balance().isPinned(topic.id(), partition)) {
             return true;
         }
-        String preference =
-                topic.configs().getOrDefault(OWN, image.clusterConfigs().getOrDefault(DEFAULT, "none"));
+        String preference = topic.configs().getOrDefault(OWN, byDefault);
+        return isBest(
+                image, preference, leader, topic.assignments().get(partition).target());
+    }
+
+    private static boolean isBest(MetadataImage image, String preference, int leader, List<Integer> replicas) {
         int rank = rank(preference, image.brokers().get(leader));
-        return topic.assignments().get(partition).target().stream()
+        return replicas.stream()
                 .allMatch(other -> rank(preference, image.brokers().get(other)) >= rank);
     }
 

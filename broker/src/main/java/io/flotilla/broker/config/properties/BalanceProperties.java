@@ -42,7 +42,7 @@ public final class BalanceProperties {
                     "default.leaders.preference")
             .changeable()
             .in(SECTION)
-            .doc("The default of a topic's `leaders.preference`, also for internal topics.");
+            .doc("The default of a topic's `leaders.preference`, also for internal topics and the cluster metadata.");
 
     public static final Property<Boolean> AUTO_REPLICA_REBALANCE = SECTION.bool("auto.replica.rebalance.enable")
             .changeable()

@@ -9,7 +9,9 @@ import io.flotilla.broker.balance.Balancer;
 import io.flotilla.broker.balance.Candidates;
 import io.flotilla.broker.balance.CoordinatorPlacement;
 import io.flotilla.broker.balance.DirectoryRequests;
+import io.flotilla.broker.balance.MetadataLeadership;
 import io.flotilla.broker.balance.Observer;
+import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.balance.TransferQueue;
 import io.flotilla.broker.balance.UsageSurvey;
 import io.flotilla.broker.component.Component;
@@ -19,12 +21,15 @@ import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RebalanceResponse;
@@ -32,6 +37,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -68,10 +74,26 @@ public final class BalanceComponent implements Component {
                 observer,
                 controller,
                 parts::metadataReplica,
+                new MetadataLeadership(
+                        () -> successors(parts),
+                        parts.fitness(),
+                        parts.environment().clock()),
                 transfers,
                 new DirectoryRequests(parts.controller()::askAll),
                 parts.metrics());
         this.queries = new BalanceQueries(loop, observer, controller, parts.assignments()::refreshed);
+        parts.shards().setLeaderRanks(group -> ranks(parts, new PartitionId(group.topicId(), group.partition())));
+    }
+
+    private static Successors successors(BrokerParts parts) {
+        MetadataImage image = parts.metadata().image();
+        return new Successors(image, parts.layers(image), parts.fitness().unfitBrokers());
+    }
+
+    /** Thousands of groups ask at once, and their hosts know the unfit brokers already. */
+    private static IntUnaryOperator ranks(BrokerParts parts, PartitionId partition) {
+        MetadataImage image = parts.metadata().image();
+        return new Successors(image, parts.layers(image), NodeSet.EMPTY).ranks(partition);
     }
 
     private static Observer observer(BrokerParts parts) {
