@@ -1,7 +1,8 @@
 /* A TCP proxy that adds distance and a bandwidth limit in front of one port.
  *
  * The control file holds `struct control`, which SlowMachines changes while the proxy runs. 0 means no limit.
- * Each direction is delayed by half the round trip. All connections share bytes_per_s towards the target, and one first-in
+ * Each direction is delayed by half the round trip, which grows by rtt_us_from[N] for a source address that ends in N.
+ * All connections share bytes_per_s towards the target, and one first-in
  * first-out queue of QUEUE_NS, like a router's. Not modelled: loss, TCP's window and slow start, and refused connections
  * (the proxy accepts, then closes).
  */
@@ -17,10 +18,10 @@
 #include <time.h>
 #include <unistd.h>
 
-struct control { int64_t rtt_us, bytes_per_s; };
+struct control { int64_t rtt_us, bytes_per_s, rtt_us_from[256]; };
 enum { CHUNK = 64 << 10, MAX_HELD = 32 << 20, QUEUE_NS = 20000000 };
 struct chunk { struct chunk *next; int64_t due; ssize_t size; char data[]; };
-struct way { int from, to, inbound; int64_t held; struct chunk *head, *tail; pthread_mutex_t lock; pthread_cond_t changed; };
+struct way { int from, to, inbound, source; int64_t held; struct chunk *head, *tail; pthread_mutex_t lock; pthread_cond_t changed; };
 
 static volatile struct control *c;
 static const char *host;
@@ -56,7 +57,7 @@ static void *receive(void *arg) {
             pthread_mutex_unlock(&wire);
         }
         struct chunk *k = malloc(sizeof *k + n);
-        *k = (struct chunk) {0, sent + c->rtt_us * 500, n};
+        *k = (struct chunk) {0, sent + (c->rtt_us + c->rtt_us_from[w->source]) * 500, n};
         memcpy(k->data, buffer, n);
         pthread_mutex_lock(&w->lock);
         while (w->held > MAX_HELD) pthread_cond_wait(&w->changed, &w->lock);
@@ -94,7 +95,9 @@ static void *serve(void *arg) {
     if (!connect(far, (void *) &address, sizeof address)) {
         setsockopt(near, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
         setsockopt(far, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-        struct way ways[] = {{near, far, 1}, {far, near, 0}};
+        getpeername(near, (void *) &address, &(socklen_t) {sizeof address});
+        int source = ntohl(address.sin_addr.s_addr) & 255;
+        struct way ways[] = {{near, far, 1, source}, {far, near, 0, source}};
         pthread_t threads[4];
         for (int i = 0; i < 4; i++) pthread_create(&threads[i], 0, i < 2 ? receive : deliver, &ways[i % 2]);
         for (int i = 0; i < 4; i++) pthread_join(threads[i], 0);

@@ -37,6 +37,7 @@ public final class SlowMachines implements AutoCloseable {
     private static final int BYTES_WRITTEN = 2;
     private static final int BYTES_READ = 3;
     private static final int CACHE_SECONDS = 4;
+    private static final int ROUND_TRIPS_BY_SOURCE = 2;
 
     private record Machine(Site site, LongBuffer disk, LongBuffer link, Process proxy) {}
 
@@ -140,6 +141,12 @@ public final class SlowMachines implements AutoCloseable {
     /** Applies to the connections that the broker accepts. */
     public void setLink(int broker, long bytesPerSecond, Duration roundTrip) {
         set(machines.get(broker - 1).link(), bytesPerSecond, roundTrip);
+    }
+
+    /** Adds a round trip to the connections that the broker accepts from one address. */
+    void setDistance(int broker, String from, Duration roundTrip) {
+        int source = Integer.parseInt(from.substring(from.lastIndexOf('.') + 1));
+        machines.get(broker - 1).link().put(ROUND_TRIPS_BY_SOURCE + source, roundTrip.toNanos() / 1000);
     }
 
     private static void set(LongBuffer control, long bytesPerSecond, Duration latency) {
