@@ -99,7 +99,11 @@ class MirrorFromKafkaTest extends MirrorScenario {
         cluster.await(cluster.call(leader(STANDBY), commit, 1, WriteTxnMarkersResponse.class, answer -> answer));
         assertThat(awaitCopied(4).openTransactions()).isEqualTo(1);
 
-        alter(1, "kafka", FAIL_OVER);
+        var failover = AlterMirrorRequest.builder().link("kafka").action(FAIL_OVER);
+        assertThat(cluster.await(cluster.call(1, failover.build(), 0, AlterMirrorResponse.class, answer -> answer))
+                        .errorMessage())
+                .contains("could split transactions", "--newest-records");
+        alter(1, failover.newestRecords(true).build());
         assertThat(awaitState(PROMOTED).promotedAt()).isEqualTo(4);
         source.append(marker(8, true));
         changeLeader();

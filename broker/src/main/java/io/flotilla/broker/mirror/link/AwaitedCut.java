@@ -37,14 +37,17 @@ final class AwaitedCut {
     private final Map<UUID, RequestCutResponse.Topic> topics = new HashMap<>();
 
     private final PackedOffsets offsets;
+    private final Set<String> groups;
 
     /** These stay reached, whatever gaps they copy later. */
     private final Set<PartitionId> reached = new HashSet<>();
 
-    AwaitedCut(long takenMs, RequestCutResponse response) {
+    /** @param groups those whose offsets the link copies */
+    AwaitedCut(long takenMs, List<RequestCutResponse.Topic> listed, PackedOffsets offsets, Set<String> groups) {
         this.takenMs = takenMs;
-        this.offsets = new PackedOffsets(response.offsets());
-        response.topics().forEach(topic -> topics.put(topic.topicId(), topic));
+        this.offsets = offsets;
+        this.groups = groups;
+        listed.forEach(topic -> topics.put(topic.topicId(), topic));
     }
 
     Set<UUID> sourceTopicIds() {
@@ -141,8 +144,8 @@ final class AwaitedCut {
     }
 
     /** The parts of all mirrors, by their ids, once none has an obstacle. */
-    Map<UUID, MirrorCut> reached(List<MirrorTopic> mirrors, MirrorPartitions local, boolean withOffsets) {
-        Map<UUID, PackedOffsets.Packer> packers = withOffsets ? splitOffsets(mirrors) : Map.of();
+    Map<UUID, MirrorCut> reached(List<MirrorTopic> mirrors, MirrorPartitions local) {
+        Map<UUID, PackedOffsets.Packer> packers = splitOffsets(mirrors);
         Map<UUID, MirrorCut> parts = new HashMap<>();
         for (MirrorTopic mirror : mirrors) {
             PackedOffsets.Packer packer = packers.get(mirror.topicId());
@@ -168,7 +171,7 @@ final class AwaitedCut {
         Map<UUID, PackedOffsets.Packer> packers = new HashMap<>();
         offsets.forEach((group, topicId, partition, offset, metadata, shared) -> {
             MirrorTopic mirror = bySourceId.get(topicId);
-            if (mirror != null) {
+            if (mirror != null && groups.contains(group)) {
                 // An offset beyond the end would make a consumer reset its position.
                 long limited = Math.min(offset, sourceMark(mirror, partition).endOffset());
                 packers.computeIfAbsent(mirror.topicId(), _ -> new PackedOffsets.Packer())

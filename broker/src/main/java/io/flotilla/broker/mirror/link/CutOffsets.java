@@ -36,17 +36,15 @@ final class CutOffsets {
         }
     }
 
-    List<String> groupIds() {
-        return List.copyOf(byGroup.keySet());
-    }
-
-    /** What a group's coordinator needs to raise its safe offsets. */
-    CopyGroupOffsetsRequest.Group toRequest(String groupId) {
-        return CopyGroupOffsetsRequest.Group.builder()
-                .groupId(groupId)
-                .offsets(byGroup.getOrDefault(groupId, List.of()))
-                .atCut(true)
-                .build();
+    /** What the groups' coordinators need to raise their safe offsets. */
+    List<CopyGroupOffsetsRequest.Group> toRequests() {
+        return byGroup.entrySet().stream()
+                .map(group -> CopyGroupOffsetsRequest.Group.builder()
+                        .groupId(group.getKey())
+                        .offsets(group.getValue())
+                        .atCut(true)
+                        .build())
+                .toList();
     }
 
     /** Corrects a preview that rewinds groups to their safe offsets. */

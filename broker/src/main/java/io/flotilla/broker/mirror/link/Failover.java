@@ -5,6 +5,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorCut;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
@@ -18,7 +19,6 @@ import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -98,14 +98,7 @@ record Failover(
     /** Makes the cut's offsets the groups' safe ones. That stays right if the failover fails, because the mirrors have their output. */
     private CompletableFuture<Void> raiseToCut(long round, List<MirrorTopic> mirrors) {
         CutOffsets offsets = new CutOffsets(services.image(), request.newestRecords() ? List.of() : mirrors);
-        if (offsets.groupIds().isEmpty()) {
-            return Futures.done();
-        }
-        MirrorLink link = services.image().mirrors().link(request.link());
-        String pattern = Objects.requireNonNullElse(link == null ? null : link.groups(), MirrorLink.ALL_GROUPS);
-        return services.matching(request.link(), pattern, offsets.groupIds())
-                .thenCompose(ids -> LocalGroups.send(
-                        services, round, ids.stream().map(offsets::toRequest).toList()))
+        return LocalGroups.send(services, round, offsets.toRequests())
                 .thenAccept(answers -> answers.stream()
                         .filter(answer -> answer.error() != ErrorCode.NONE && !answer.isUsedHere())
                         .findFirst()
@@ -197,10 +190,20 @@ record Failover(
                                 .count());
     }
 
-    private static List<Long> logStarts(MirrorTopic mirror, MirrorPartitions local) {
+    /** As of the opening, at which a held partition deletes what it has kept only for the failover. */
+    private List<Long> logStarts(MirrorTopic mirror, MirrorPartitions local) {
+        MirrorCut cut = mirror.hasReachedCut() && !request.newestRecords() ? mirror.cut() : null;
         return IntStream.range(0, mirror.partitions())
-                .mapToObj(partition -> local.partition(mirror.topicId(), partition))
-                .map(report -> report == null ? 0 : report.logStartOffset())
+                .mapToObj(partition -> {
+                    DescribeMirrorsResponse.Partition copy = local.partition(mirror.topicId(), partition);
+                    if (copy == null || copy.heldOffset() < 0) {
+                        return copy == null ? 0 : copy.logStartOffset();
+                    }
+                    long start = cut == null
+                            ? copy.resumeOffset()
+                            : cut.mark(partition).startOffset();
+                    return Math.max(copy.logStartOffset(), Math.min(start, copy.copiedOffset()));
+                })
                 .toList();
     }
 

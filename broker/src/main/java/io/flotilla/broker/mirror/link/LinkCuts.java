@@ -10,6 +10,7 @@ import io.flotilla.broker.mirror.LinkReports;
 import io.flotilla.broker.mirror.link.AwaitedCut.Obstacle;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.resume.PackedOffsets;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Hazard;
@@ -20,8 +21,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,14 +49,12 @@ final class LinkCuts {
     private static final int STORED_BYTES_PER_MS = 40;
 
     /** About 700,000 offsets. Snapshots of the metadata include them. */
-    private static final int MAX_OFFSET_BYTES = 4 << 20;
-
-    /** A longer time between two of the source's answers was an outage. */
-    private static final long MAX_ANSWER_GAP_MS = 30_000;
+    private static final int MAX_CUT_BYTES = 4 << 20;
 
     private final LinkServices services;
     private final SourceCluster source;
     private final long intervalMs;
+    private final long pollMs;
 
     private boolean running;
     private long nextPollMs = Long.MIN_VALUE;
@@ -64,10 +65,9 @@ final class LinkCuts {
     /** The source's topics at the stored, reached cut; null if there is none, or another leader stored it. */
     private @Nullable Set<UUID> topicsAtCut;
 
-    /** For how long the source has answered fetches while a cut was needed, and the time of its last answer. */
+    /** For how long the link has copied while it needed a newer cut. An outage of the source does not count. */
     private long waitedMs;
 
-    private long sourceSeenMs = -1;
     private String obstacle = "";
     private boolean isOverdue;
     private volatile List<Hazard> hazards = List.of();
@@ -84,6 +84,7 @@ final class LinkCuts {
         this.services = services;
         this.source = source;
         this.intervalMs = services.config().get(MirrorLinkProperties.SYNC_INTERVAL_MS);
+        this.pollMs = Math.max(Math.min(Links.POLL_MS, intervalMs), intervalMs / POLLS_PER_INTERVAL);
     }
 
     /** Any thread. */
@@ -114,7 +115,7 @@ final class LinkCuts {
             return;
         }
         running = true;
-        nextPollMs = elapsedMs() + intervalMs / POLLS_PER_INTERVAL;
+        nextPollMs = elapsedMs() + pollMs;
         var _ = MirrorPartitions.local(services, link.name())
                 .thenCompose(local -> advance(new Poll(image, link, mirrors, local)))
                 .whenComplete((_, failure) -> {
@@ -151,11 +152,9 @@ final class LinkCuts {
     }
 
     private void countWait(List<Partition> partitions, boolean isNeeded) {
-        long seenMs = partitions.stream().mapToLong(Partition::sourceSeenMs).reduce(sourceSeenMs, Math::max);
-        long answeredMs = seenMs - sourceSeenMs;
-        waitedMs = isNeeded ? waitedMs + (answeredMs > MAX_ANSWER_GAP_MS ? 0 : answeredMs) : 0;
+        boolean copies = partitions.stream().anyMatch(copy -> copy.state() == MirrorPartitions.COPYING);
+        waitedMs = isNeeded ? waitedMs + (copies ? pollMs : 0) : 0;
         isOverdue &= isNeeded;
-        sourceSeenMs = seenMs;
     }
 
     /** Lets the next cut release records before it is reached. Otherwise one stopped mirror would fill the disks of all. */
@@ -185,22 +184,33 @@ final class LinkCuts {
         nextRequestMs = elapsedMs() + intervalMs;
         RequestCutRequest request = new RequestCutRequest(poll.link().groups() != null);
         return source.any(connection -> connection.call(request))
-                .thenApply(response -> new AwaitedCut(nowMs, checked(response)))
-                .handle((cut, failure) -> {
-                    pending = cut;
-                    if (failure == null) {
-                        return release(poll, mirror -> cut.unreached(mirror, poll.local()));
-                    }
-                    SourceException refusal = SourceException.of(failure);
-                    obstacle = refusal.getMessage();
-                    if (refusal.kind() == SourceException.Kind.UNSUPPORTED
-                            && poll.mirrors().stream().allMatch(mirror -> mirror.cut() == null)) {
-                        nextPollMs = elapsedMs() + INTERVALS_IF_UNSUPPORTED * intervalMs;
-                        waitedMs = 0;
-                    }
-                    return release(poll, mirror -> AwaitedCut.releasingAll(nowMs, mirror, poll.local()));
-                })
-                .thenCompose(Function.identity());
+                .thenCompose(response -> await(nowMs, poll.link(), checked(response)))
+                .exceptionally(failure -> refused(poll, SourceException.of(failure)))
+                .thenCompose(_ -> release(
+                        poll,
+                        mirror -> pending == null
+                                ? AwaitedCut.releasingAll(nowMs, mirror, poll.local())
+                                : pending.unreached(mirror, poll.local())));
+    }
+
+    /** Keeps only the offsets of the link's groups. */
+    private CompletableFuture<Void> await(long takenMs, MirrorLink link, RequestCutResponse response) {
+        PackedOffsets all = new PackedOffsets(response.offsets());
+        Set<String> groups = new TreeSet<>();
+        all.forEach((group, _, _, _, _, _) -> groups.add(group));
+        return services.matching(link.name(), Objects.requireNonNullElse(link.groups(), ""), groups)
+                .thenAccept(
+                        matching -> pending = new AwaitedCut(takenMs, response.topics(), all, Set.copyOf(matching)));
+    }
+
+    private @Nullable Void refused(Poll poll, SourceException refusal) {
+        obstacle = refusal.getMessage();
+        if (refusal.kind() == SourceException.Kind.UNSUPPORTED
+                && poll.mirrors().stream().allMatch(mirror -> mirror.cut() == null)) {
+            nextPollMs = elapsedMs() + INTERVALS_IF_UNSUPPORTED * intervalMs;
+            waitedMs = 0;
+        }
+        return null;
     }
 
     private static RequestCutResponse checked(RequestCutResponse response) {
@@ -214,10 +224,6 @@ final class LinkCuts {
                             : SourceException.Kind.UNAVAILABLE,
                     "the source gives none ("
                             + Optional.ofNullable(response.errorMessage()).orElse(error.name()) + ")");
-        } else if (response.offsets().length > MAX_OFFSET_BYTES) {
-            throw new SourceException(
-                    SourceException.Kind.UNAVAILABLE,
-                    "the source's group offsets take over 4 MiB; let the link's user describe fewer groups");
         }
         return response;
     }
@@ -253,8 +259,12 @@ final class LinkCuts {
     }
 
     private CompletableFuture<Void> storeReached(Poll poll, AwaitedCut cut) {
-        Map<UUID, MirrorCut> parts =
-                cut.reached(poll.mirrors(), poll.local(), poll.link().groups() != null);
+        Map<UUID, MirrorCut> parts = cut.reached(poll.mirrors(), poll.local());
+        if (parts.values().stream().mapToLong(MirrorCut::bytes).sum() > MAX_CUT_BYTES) {
+            obstacle = "its groups' offsets take over 4 MiB; let it copy fewer groups";
+            pending = null;
+            return Futures.done();
+        }
         topicsAtCut = null;
         return store(poll, mirror -> parts.get(mirror.topicId())).thenAccept(stored -> {
             if (stored) {

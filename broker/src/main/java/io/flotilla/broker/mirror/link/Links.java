@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs all links while this broker leads the metadata. Idle in a cluster that has never had one. */
 public final class Links implements LinkReports {
-    private static final long POLL_MS = 200;
+    static final long POLL_MS = 200;
 
     private final LinkServices services;
     private final BooleanSupplier leading;
