@@ -130,10 +130,12 @@ final class RandomChanges {
                     random.longs(random.nextInt(3), 0, 1000).boxed().toList(),
                     random.nextBoolean(),
                     random.nextBoolean(),
-                    List.of(new ClusterMirrorTopicRecord.CutMark(1, 2, 3)),
-                    4,
-                    true,
-                    new byte[0]);
+                    random.longs(random.nextInt(3), 0, 1000)
+                            .mapToObj(n -> new ClusterMirrorTopicRecord.CutMark(n, n + 1, n + 2))
+                            .toList(),
+                    random.nextInt(1000),
+                    random.nextBoolean(),
+                    new byte[random.nextInt(3)]);
         }
         return random.nextInt(4) == 0
                 ? new ClusterMirrorLinkRemovalRecord(link)
