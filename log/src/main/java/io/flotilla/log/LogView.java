@@ -183,7 +183,8 @@ public abstract class LogView implements StoredRecords {
     public Removal pendingRemoval() {
         MirrorMark mark = state.mirror().at(state.committedIndex());
         for (Removal removal : mark == null ? List.<Removal>of() : mark.removals()) {
-            if (removal.endOffset() > state.compaction().removedTo()) {
+            // A log that begins with its leader's snapshot has no record of earlier removals, and needs none.
+            if (removal.endOffset() > Math.max(state.compaction().removedTo(), localStartOffset())) {
                 return removal;
             }
         }

@@ -147,4 +147,20 @@ class TailRemovalTest extends TransactionalLog {
         assertThat(readCommitted(follower, 1 << 20)).isEqualTo(AT_CUT);
         follower.close();
     }
+
+    @Test
+    void aFollowerThatBeginsAfterARemovalHoldsNothing() throws IOException {
+        failOver(REMOVAL);
+        remove(fixture);
+        fixture.log.retention().advanceLogStart(11);
+        fixture.tasks.runAll();
+        LogFixture follower = newFollower();
+
+        follower.log.installSnapshot(fixture.log.snapshotForInstall().bytes());
+        replicateTo(follower);
+
+        assertThat(follower.log.mirror().at(follower.log.committedIndex()).removals())
+                .contains(REMOVAL);
+        assertThat(follower.log.pendingRemoval()).isNull();
+    }
 }
