@@ -49,7 +49,7 @@ response
         logStartOffset int64 = -1 tag 1
         transactional bool tag 2       # the copy has transactions, which a failover without a cut could split
         heldOffset    int64 = -1 tag 3 # clients get no records from here on until a cut releases them; -1 without a hold
-        cutEnd        int64 = -1 tag 4 # a failover at the cut removes the records from here on; -1 if it keeps all
+        cutEnd        int64 = -1 tag 4 # a failover at the cut removes, or has removed, the records from here on; -1 if it keeps all
         minCutOffset  int64 = -1 tag 5 # the copy can end at a cut whose stable offset is at least this; -1 until it follows cuts
         resumeOffset  int64 tag 6      # the source had deleted the records below this offset before they were copied
         sourceEpoch   int32 = -1 tag 7 # the source's leader epoch in which the last fetch confirmed the copy

@@ -26,3 +26,4 @@ response
     key           int64            # equal for equal keys of a partition; the other digests also depend on the offset
     value         int64
     headers       int64
+  withheldEnd     int64 tag 0      # the offsets from copiedOffset to here were copied, but wait for a cut, or a failover has removed records among them

@@ -32,6 +32,8 @@
   @for(var wait : link.waits().stream().limit(MirrorsPage.MAX_LISTED).toList())
     <p class="notice info">Promotion of ${wait.name()}: ${wait.reason()}</p>
   @endfor
+  !{var failover = FailoverCost.of(link).describe(System.currentTimeMillis());}
+  @if(!failover.isEmpty())<p class="notice info">@template.ui.prose(text = String.join(" ", failover))</p>@endif
   @if(paging.total() > 0)
     <div class="table"><table>
       <thead><tr>

@@ -96,7 +96,8 @@ class MirroringTest {
         assertThat(run(standby, "topic describe orders")).contains("through link primary, mirroring");
         assertThat(command(standby, "x\n", "produce orders").errors()).contains("mirror");
         ConsoleFixture.Visitor browser = standby.visitor(standby.startConsole(Map.of()));
-        assertThat(browser.get("/mirrors").body()).contains("href=\"/topics/orders\"", "caught up", "100%");
+        assertThat(browser.get("/mirrors").body())
+                .contains("href=\"/topics/orders\"", "caught up", "100%", "A failover now loses");
         assertThat(browser.get("/topics/orders").body()).contains("This topic is a mirror");
     }
 

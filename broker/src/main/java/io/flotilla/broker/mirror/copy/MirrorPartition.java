@@ -302,6 +302,9 @@ final class MirrorPartition {
                 && end instanceof MirrorMark.Promoted promoted
                 && !replica.mirror().isClosed()
                 && !replica.mirror().isRemoving()) {
+            if (mark.intactOffset(promoted.offset()) < promoted.offset()) {
+                report.cutEnd(mark.removals().getLast().cutOffset());
+            }
             return report.state(CopyState.PROMOTED.code())
                     .promotedAt(
                             replica.mirror().rules().reportsRemovals()

@@ -3,6 +3,7 @@ package io.flotilla.broker.mirror.link;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
 import java.util.ArrayList;
@@ -10,8 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a local topic differs from the source's topic of its name.
@@ -70,6 +73,7 @@ record Divergence(List<String> lines, boolean recopiable) {
             List<MeasureLagResponse.Extent> extents,
             List<Long> copiedTo) {
         List<String> lines = new ArrayList<>();
+        UUID sourceId = source.topic(local.name()).id();
         return source.size(local.name())
                 .thenCompose(bytes -> {
                     lines.add(String.format(
@@ -81,19 +85,21 @@ record Divergence(List<String> lines, boolean recopiable) {
                             copiedTo.isEmpty() ? " --topics " + local.name() : "",
                             bytes < 0 ? "all of it" : String.format(Locale.ROOT, "%,d bytes", bytes),
                             IcebergTopic.of(local.configs()).isOn() ? ", but needs another iceberg.table" : ""));
-                    return Futures.inChunks(
-                            IntStream.range(0, extents.size()).boxed().toList(),
-                            PARTITIONS_AT_A_TIME,
-                            chunk -> Futures.gather(
-                                            chunk,
-                                            index -> uncopied(
-                                                    source,
-                                                    local.name(),
-                                                    index,
-                                                    extents.get(index),
-                                                    index < copiedTo.size() ? copiedTo.get(index) : 0))
-                                    .thenAccept(found -> found.forEach(line -> line.ifPresent(lines::add))));
+                    return source.mirrors();
                 })
+                .thenCompose(theirs -> Futures.inChunks(
+                        IntStream.range(0, extents.size()).boxed().toList(),
+                        PARTITIONS_AT_A_TIME,
+                        chunk -> Futures.gather(
+                                        chunk,
+                                        index -> uncopied(
+                                                source,
+                                                local.name(),
+                                                index,
+                                                extents.get(index),
+                                                index < copiedTo.size() ? copiedTo.get(index) : 0,
+                                                theirs.partition(sourceId, index)))
+                                .thenAccept(found -> found.forEach(line -> line.ifPresent(lines::add)))))
                 .thenCompose(nothing -> source.starts(local.name()))
                 .thenApply(starts -> {
                     for (int index = 0; index < Math.min(copiedTo.size(), extents.size()); index++) {
@@ -125,23 +131,30 @@ record Divergence(List<String> lines, boolean recopiable) {
                         partition));
     }
 
-    /** The failover aborted the transactions that were open in the copy. They may have committed here, so they belong to the range. */
+    /** The failover aborted or removed the transactions that were open in the copy or at its cut. They may have committed here, so they belong to the range. */
     private static CompletableFuture<Optional<String>> uncopied(
-            SourceView source, String topic, int partition, MeasureLagResponse.Extent here, long copiedTo) {
+            SourceView source,
+            String topic,
+            int partition,
+            MeasureLagResponse.Extent here,
+            long copiedTo,
+            DescribeMirrorsResponse.@Nullable Partition copy) {
         if (here.endOffset() <= Math.max(copiedTo, here.startOffset())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+        // Before the cut's end, the source has the records of all other transactions.
+        long lacksFrom = Math.min(here.endOffset() - 1, Math.max(copiedTo, copy == null ? 0 : copy.cutEnd()));
         return source.firstAborted(topic, partition, copiedTo).thenApply(first -> {
             long from = Math.max(first, here.startOffset());
             return Optional.of(String.format(
                     Locale.ROOT,
                     "The source lacks offsets %d to %d of %s-%d%s. Save them with `flotilla consume --partition %d --offset %d"
                             + " --until-end --isolation read_committed --json -- %s > %s-%d.jsonl`",
-                    Math.max(copiedTo, from),
+                    Math.max(lacksFrom, from),
                     here.endOffset() - 1,
                     topic,
                     partition,
-                    from < copiedTo ? ", and has aborted transactions from offset " + from + " on" : "",
+                    from < lacksFrom ? ", and has dropped unfinished transactions from offset " + from + " on" : "",
                     partition,
                     from,
                     topic,

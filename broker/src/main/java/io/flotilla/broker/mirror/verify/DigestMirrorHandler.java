@@ -85,6 +85,7 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
         }
         DigestMirrorResponse.Builder bounds = DigestMirrorResponse.builder()
                 .copiedOffset(copied)
+                .withheldEnd(withheldEnd(mirror, replica))
                 .compacted(replica.config().compact());
         return request.source()
                 ? digests.sourceBounds(request, mirror, bounds)
@@ -106,5 +107,19 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
             return Math.min(mark.intactOffset(promoted.offset()), replica.highWatermark());
         }
         return replica.highWatermark();
+    }
+
+    /** Where the copy ends with its held or removed records. */
+    private static long withheldEnd(MirrorTopic mirror, ReplicaView replica) {
+        MirrorMark mark = replica.mirror().latestMark();
+        if (mark == null || mark.generation() != mirror.generation()) {
+            return 0;
+        }
+        return switch (mark.end()) {
+            case MirrorMark.Opening opening -> opening.offset();
+            case MirrorMark.Promoted promoted -> promoted.offset();
+            case MirrorMark.Stopped _ -> replica.committedOffset();
+            case null -> replica.committedOffset();
+        };
     }
 }

@@ -4,9 +4,11 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.DurationArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.FailoverCost;
+import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorStatus;
 import io.flotilla.client.mirror.Mirrors;
-import io.flotilla.client.mirror.Mirrors.Action;
+import io.flotilla.client.mirror.Mirrors.Newest;
 import io.flotilla.client.mirror.Mirrors.Selection;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -49,6 +51,11 @@ final class FailoverCommand implements Callable<Integer> {
             description = "Do not rewind groups. They skip the input whose output was not copied.")
     private boolean newestOffsets;
 
+    @Option(
+            names = "--newest-records",
+            description = "Keep all copied records, instead of ending at the cut. This may split transactions.")
+    private boolean newestRecords;
+
     @Mixin
     private WithoutGroupsOption withoutGroups;
 
@@ -66,8 +73,8 @@ final class FailoverCommand implements Callable<Integer> {
         try (KafkaClient client = cluster.connect()) {
             Mirrors mirrors = new Mirrors(client);
             Selection selection = Selection.ofTopics(topics);
-            Action action = newestOffsets ? Action.FAIL_OVER_WITH_NEWEST_OFFSETS : Action.FAIL_OVER;
-            AlterMirrorResponse plan = mirrors.alter(name, action, selection, true);
+            Newest newest = new Newest(newestRecords, newestOffsets);
+            AlterMirrorResponse plan = mirrors.failOver(name, selection, newest, true);
             MirrorCommand.warn(spec, plan);
             // Read first: the failover ends the open transactions, and the leaders forget the source.
             MirrorStatus before = mirrors.statusWithGroups();
@@ -76,23 +83,26 @@ final class FailoverCommand implements Callable<Integer> {
                 out.println("These topics are promoted already.");
                 return 0;
             }
-            new StatusFormat(out, System.currentTimeMillis())
-                    .printRisk(before.link(name).only(planned), !newestOffsets);
+            MirrorLink link = before.link(name).only(planned);
+            FailoverCost cost = FailoverCost.of(link);
+            new StatusFormat(out, System.currentTimeMillis()).printRisk(link, !newestOffsets, newestRecords);
+            String removed = newestRecords || cost.cutMs() == null ? "" : ", or that follow its cut,";
             cluster.confirmation(client)
-                    .warn(Preview.of("The records that link " + name + " has not copied stay missing in "
+                    .warn(Preview.of("The records that link " + name + " has not copied" + removed + " stay missing in "
                             + StatusFormat.some(planned) + "."));
             if (!yes) {
-                out.println("Nothing was changed. Add --yes to do it.");
+                boolean mustChoose = cost.needsNewestRecords() && !newestRecords;
+                out.println("Nothing was changed. Add " + (mustChoose ? "--newest-records " : "") + "--yes to do it.");
                 return 0;
             }
             withoutGroups.checkFailover(before.link(name), planned);
-            AlterMirrorResponse done = mirrors.alter(name, action, selection, false);
+            AlterMirrorResponse done = mirrors.failOver(name, selection, newest, false);
             done.warnings().stream()
                     .filter(warning -> !plan.warnings().contains(warning))
                     .forEach(warning -> MirrorCommand.warn(spec, warning));
             List<String> covered = before.unpromoted(done.topics());
             String afterwards = "The failover goes on: each partition opens once it has a leader.";
-            new PromotionWait(mirrors, name, covered, afterwards, link -> {})
+            new PromotionWait(mirrors, name, covered, afterwards, _ -> {})
                     .await(spec.commandLine(), Duration.ofMillis(timeoutMs));
             out.printf(
                     "Failed over %s. Keep producers away from the source: its records are no longer copied.%n",

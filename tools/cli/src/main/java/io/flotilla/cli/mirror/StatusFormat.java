@@ -77,11 +77,7 @@ record StatusFormat(PrintWriter out, long nowMs) {
     private void printCost(MirrorLink link, boolean rewinds) {
         FailoverCost cost = FailoverCost.of(link);
         if (!cost.mirrors().isEmpty()) {
-            line("A failover now loses at least %s%s, and aborts %s."
-                    .formatted(
-                            Amounts.count(cost.knownLost(), "record"),
-                            cost.lost() == null ? " (the lag of some mirrors is unknown)" : "",
-                            Amounts.count(cost.abortedTransactions(), "open transaction")));
+            cost.describe(nowMs).forEach(this::line);
             if (link.groupPattern() != null) {
                 line("Groups repeat what they have read since their offsets were last copied, %s."
                         .formatted(link.lastSyncMs() == null ? "at an unknown time" : ago(link.lastSyncMs())));
@@ -171,8 +167,8 @@ record StatusFormat(PrintWriter out, long nowMs) {
                 .toList();
     }
 
-    /** Prints what a failover would cost, with or without rewinding groups. */
-    void printRisk(MirrorLink link, boolean rewinds) {
+    /** Prints what a failover would cost, with or without rewinding groups, and taking the newest records. */
+    void printRisk(MirrorLink link, boolean rewinds, boolean newestRecords) {
         Listing listing = new Listing("topic", "state", "lastKnownLag", "measured", "openTransactions");
         for (MirrorTopic topic : link.topics()) {
             Long lag = topic.lag();
@@ -185,7 +181,10 @@ record StatusFormat(PrintWriter out, long nowMs) {
         }
         listing.print(out, false);
         line("These topics will lack the lag, and all that the source accepted after it was measured.");
-        line("Open transactions are aborted. A transaction may end committed in one partition and aborted in another.");
+        if (newestRecords || FailoverCost.of(link).cutMs() == null) {
+            line(
+                    "Open transactions are aborted. A transaction may end committed in one partition and aborted in another.");
+        }
         if (link.lastSyncMs() == null) {
             line(
                     "The metadata leader has not reached the source, so it cannot name split groups or missing topics and settings.");

@@ -62,7 +62,10 @@ final class StatusJson {
                         "group", each.group(), "repeatedRecords", each.repeated(), "deletedRecords", each.deleted()))
                 .toList();
         return Json.object(
+                "cutMs", cost.cutMs(),
+                "needsNewestRecords", cost.needsNewestRecords(),
                 "lostRecords", cost.lost(),
+                "recordsBeyondCut", cost.beyondCut(),
                 "repeatedRecords", cost.repeated(),
                 "abortedTransactions", cost.abortedTransactions(),
                 "groups", groups,
@@ -89,6 +92,8 @@ final class StatusJson {
                 "problem", partition.problem(),
                 "startOffset", partition.startOffset(),
                 "copiedOffset", partition.copiedOffset(),
+                "heldOffset", partition.heldOffset(),
+                "cutEnd", partition.cutEnd(),
                 "sourceEnd", partition.sourceEnd(),
                 "sourceSeenMs", partition.sourceSeenMs(),
                 "lag", partition.lag(),

@@ -3,6 +3,7 @@ package io.flotilla.cli.mirror;
 import static io.flotilla.client.mirror.MirrorAnswers.copying;
 import static io.flotilla.client.mirror.MirrorAnswers.link;
 import static io.flotilla.client.mirror.MirrorAnswers.orders;
+import static io.flotilla.client.mirror.MirrorAnswers.ordersWithCut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.CommandFixture;
@@ -111,6 +112,51 @@ class MirrorCommandTest extends CommandFixture {
                 .contains("Problem: orders-1: unknown: no leader has reported")
                 .containsPattern("\"state\": \"unknown\",\\s+\"percentCopied\": null,\\s+\"lag\": null");
         assertThat(err()).contains("there is no mirror link other");
+    }
+
+    @Test
+    void withACutThePreviewAndTheStatusShowBothChoices() {
+        reports(link(ordersWithCut(
+                System.currentTimeMillis() - 630_000,
+                copying(0, 25, 100)
+                        .transactional(true)
+                        .heldOffset(18)
+                        .cutEnd(20)
+                        .openTransactions(1),
+                copying(1, 7, 7))));
+
+        assertThat(mirror("failover old")).isZero();
+        assertThat(mirror("status --json")).isZero();
+
+        assertThat(out())
+                .containsPattern(
+                        "A failover now ends at a cut from 1\\d min ago. It loses at least 80 records, and splits no")
+                .contains("With `--newest-records`, it loses at least 75 records, and aborts 1 open transaction.")
+                .contains("Add --yes to do it", "\"recordsBeyondCut\": 5", "\"heldOffset\": 18")
+                .doesNotContain("aborted in another");
+    }
+
+    @Test
+    void aCutDoesNotConcernMirrorsThatKeepAllRecords() {
+        reports(link(ordersWithCut(1, copying(0, 25, 100))));
+
+        assertThat(mirror("status old")).isZero();
+
+        assertThat(out()).contains("A failover now loses at least 75 records").doesNotContain("cut");
+    }
+
+    @Test
+    void transactionsWithoutACutNeedTheNewestRecords() {
+        reports(link(orders(0, 1, copying(0, 5, 12).transactional(true))));
+
+        assertThat(mirror("failover old")).isZero();
+        assertThat(out()).contains("needs a choice", "Add --newest-records --yes to do it");
+        assertThat(mirror("failover old --newest-records")).isZero();
+
+        assertThat(out()).contains("Add --yes to do it");
+        assertThat(kafka.requests(AlterMirrorRequest.class))
+                .extracting(AlterMirrorRequest::newestRecords)
+                .containsExactly(false, true);
     }
 
     @Test

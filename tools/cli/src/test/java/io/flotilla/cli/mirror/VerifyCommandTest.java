@@ -8,6 +8,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DigestMirrorRequest;
 import io.flotilla.wire.message.DigestMirrorResponse;
@@ -54,9 +55,11 @@ class VerifyCommandTest extends CommandFixture {
                     () -> run(mirror, "mirror verify old") == 0
                             && out().contains("6 to 6")
                             && !out().contains("not copied"));
-            verify(0, "Compared 4 records in 1 partition: no difference", "open transaction");
+            verify(0, "Compared 4 records in 1 partition: no difference", "orders-0 6 to 6");
 
-            assertThat(run(mirror, "mirror failover old --yes")).as(err()).isZero();
+            assertThat(run(mirror, "mirror failover old --newest-records --yes"))
+                    .as(err())
+                    .isZero();
             shop.commitTransaction();
             write(mirror, "new");
             Await.until("the source has committed", () -> run(mirror, "mirror verify old") == 1);
@@ -73,6 +76,54 @@ class VerifyCommandTest extends CommandFixture {
             assertThat(out())
                     .contains("offset 0, field value", "the source ends here")
                     .doesNotContain("field key");
+        }
+    }
+
+    @Test
+    void namesHeldAndRemovedRecords() throws Exception {
+        String address = FreePorts.address();
+        try (OneBroker old = OneBroker.start(
+                        dir.resolve("old"),
+                        "PLAINTEXT",
+                        Map.of(
+                                "transaction.state.log.num.partitions",
+                                "1",
+                                "mirror.link.back.bootstrap.servers",
+                                address));
+                OneBroker fresh = OneBroker.start(
+                        dir.resolve("new"),
+                        "PLAINTEXT",
+                        address,
+                        Map.of("mirror.link.old.bootstrap.servers", old.address(), "mirror.sync.interval.ms", "100"));
+                KafkaProducer<String, String> shop = producer(old, Map.of("transactional.id", "shop"))) {
+            source = old;
+            mirror = fresh;
+            assertThat(run(source, "topic create orders --partitions 1")).isZero();
+            assertThat(run(mirror, "mirror create old --topics orders")).isZero();
+            shop.initTransactions();
+            shop.beginTransaction();
+            shop.send(new ProducerRecord<>("orders", "key", "whole")).get();
+            shop.commitTransaction();
+            Await.until("a cut", () -> run(mirror, "mirror status") == 0 && out().contains("ends at a cut"));
+            shop.beginTransaction();
+            shop.send(new ProducerRecord<>("orders", "key", "open")).get();
+            write(source, "plain");
+            Await.until(
+                    "a cut with the open transaction",
+                    () -> run(mirror, "mirror status --json") == 0 && out().contains("\"cutEnd\": 4"));
+            verify(0, "Compared 1 record in 1 partition: no difference", "holds them back", "orders-0 2 to 3");
+
+            assertThat(run(mirror, "mirror failover old --yes")).as(err()).isZero();
+            shop.commitTransaction();
+            verify(1, "Compared 1 record", "the failover has removed records", "orders-0 2 to 3");
+
+            assertThat(run(source, "mirror create back --topics orders"))
+                    .as(err())
+                    .isZero();
+            Await.until(
+                    "the preview",
+                    () -> run(source, "mirror recopy back") == 0 && out().contains("lacks offsets 4 to 4"));
+            assertThat(out()).contains("has dropped unfinished transactions from offset 2 on", "--offset 2");
         }
     }
 

@@ -3,6 +3,8 @@ package io.flotilla.client.mirror;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Group;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Rewind;
+import io.flotilla.wire.text.Amounts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -85,5 +87,65 @@ public record FailoverCost(List<MirrorTopic> mirrors, List<GroupCost> groups, Li
     /** Returns the transactions that it aborts. One that spans partitions counts once in each. */
     public int abortedTransactions() {
         return mirrors.stream().mapToInt(MirrorTopic::openTransactions).sum();
+    }
+
+    /** Whether the brokers refuse it unless it takes the newest records, because a mirror has transactions and no cut. */
+    public boolean needsNewestRecords() {
+        return mirrors.stream().anyMatch(topic -> topic.isTransactional() && topic.cutMs() == null);
+    }
+
+    /** Returns the time of the cut at which it ends, in milliseconds since 1970; null if it cannot, or no mirror needs a cut. */
+    public @Nullable Long cutMs() {
+        return needsNewestRecords()
+                ? null
+                : mirrors.stream()
+                        .filter(topic -> topic.isTransactional()
+                                || topic.partitions().stream().anyMatch(each -> each.cutEnd() != null))
+                        .map(MirrorTopic::cutMs)
+                        .filter(Objects::nonNull)
+                        .min(Long::compare)
+                        .orElse(null);
+    }
+
+    /** Returns the copied records that follow the cut. It gives them up too, and those of the transactions that are open at the cut. */
+    public long beyondCut() {
+        return cutMs() == null
+                ? 0
+                : mirrors.stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .mapToLong(MirrorPartition::beyondCut)
+                        .sum();
+    }
+
+    /**
+     * Returns what it gives up with the cut and with the newest records, in a line each; none without mirrors.
+     *
+     * @param nowMs milliseconds since 1970
+     */
+    public List<String> describe(long nowMs) {
+        if (mirrors.isEmpty()) {
+            return List.of();
+        }
+        String newest =
+                loses(knownLost()) + ", and aborts " + Amounts.count(abortedTransactions(), "open transaction") + ".";
+        String withOption = "With `--newest-records`, it " + newest + " It may split transactions.";
+        Long cutMs = cutMs();
+        if (cutMs != null) {
+            String age = Amounts.duration(Duration.ofMillis(Math.max(0, nowMs - cutMs)));
+            return List.of(
+                    "A failover now ends at a cut from %s ago. It %s, and splits no transaction."
+                            .formatted(age, loses(knownLost() + beyondCut())),
+                    withOption);
+        }
+        return needsNewestRecords()
+                ? List.of(
+                        "A failover now needs a choice, because the mirrors have transactions and no cut at which all are whole.",
+                        withOption)
+                : List.of("A failover now " + newest);
+    }
+
+    private String loses(long records) {
+        return "loses at least " + Amounts.count(records, "record")
+                + (lost() == null ? " (the lag of some mirrors is unknown)" : "");
     }
 }

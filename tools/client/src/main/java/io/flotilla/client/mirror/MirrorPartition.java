@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
  * @param cause why it stopped, in one word
  * @param problem what happened, and what to do
  * @param startOffset where the copy began
- * @param copiedOffset the high watermark here, or the end of the copy once it is promoted
+ * @param copiedOffset the end of the copy, with its held records
  * @param sourceEnd the source's high watermark at {@code sourceSeenMs}, in milliseconds since 1970
  * @param lagMs about the age of the oldest missing record
  * @param skippedOffsets those that the source deleted before they were copied
  * @param logStartOffset the first offset that the mirror still has
+ * @param transactional whether the copy has transactions
+ * @param heldOffset consumers get no records from here on until a cut releases them; null without a hold
+ * @param cutEnd a failover at the cut removes the records from here on; null if it keeps all
  */
 public record MirrorPartition(
         TopicPartition id,
@@ -28,10 +31,13 @@ public record MirrorPartition(
         @Nullable Long lagMs,
         int openTransactions,
         long skippedOffsets,
-        @Nullable Long logStartOffset) {
+        @Nullable Long logStartOffset,
+        boolean transactional,
+        @Nullable Long heldOffset,
+        @Nullable Long cutEnd) {
 
     static MirrorPartition unreported(TopicPartition id, MirrorState state) {
-        return new MirrorPartition(id, state, null, null, null, null, null, null, null, 0, 0, null);
+        return new MirrorPartition(id, state, null, null, null, null, null, null, null, 0, 0, null, false, null, null);
     }
 
     static MirrorPartition of(TopicPartition id, DescribeMirrorsResponse.Partition report) {
@@ -47,7 +53,10 @@ public record MirrorPartition(
                 known(report.lagMs()),
                 report.openTransactions(),
                 report.skippedOffsets(),
-                known(report.logStartOffset()));
+                known(report.logStartOffset()),
+                report.transactional(),
+                known(report.heldOffset()),
+                known(report.cutEnd()));
     }
 
     private static MirrorState state(DescribeMirrorsResponse.Partition report) {
@@ -79,5 +88,10 @@ public record MirrorPartition(
     /** Returns the offsets copied so far. */
     long copied() {
         return startOffset == null || copiedOffset == null ? 0 : Math.max(0, copiedOffset - startOffset);
+    }
+
+    /** Returns the copied offsets that a failover at the cut gives up. */
+    long beyondCut() {
+        return cutEnd == null || copiedOffset == null ? 0 : Math.max(0, copiedOffset - cutEnd);
     }
 }

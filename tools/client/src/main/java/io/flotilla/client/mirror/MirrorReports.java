@@ -90,6 +90,8 @@ public final class MirrorReports {
                             : MirrorPartition.unreported(id, unreported);
                 })
                 .toList();
-        return new MirrorTopic(earliest.name(), earliest.sourceClusterId(), stage, partitions);
+        long cutMs = reports.stream().mapToLong(Topic::cutMs).max().orElseThrow();
+        return new MirrorTopic(
+                earliest.name(), earliest.sourceClusterId(), stage, partitions, MirrorPartition.known(cutMs));
     }
 }

@@ -12,8 +12,14 @@ import org.jspecify.annotations.Nullable;
  * them is unknown.
  *
  * @param partitions all that are mirrors, by number
+ * @param cutMs the time of the cut at which a failover ends, in milliseconds since 1970; null without one
  */
-public record MirrorTopic(String name, String sourceClusterId, MirrorStage stage, List<MirrorPartition> partitions) {
+public record MirrorTopic(
+        String name,
+        String sourceClusterId,
+        MirrorStage stage,
+        List<MirrorPartition> partitions,
+        @Nullable Long cutMs) {
     /** Returns the state of its worst partition. */
     public MirrorState state() {
         return partitions.stream()
@@ -55,6 +61,11 @@ public record MirrorTopic(String name, String sourceClusterId, MirrorStage stage
     /** Returns the open transactions that are known. One that spans partitions counts once in each. */
     public int openTransactions() {
         return partitions.stream().mapToInt(MirrorPartition::openTransactions).sum();
+    }
+
+    /** Whether it is known to have transactions. */
+    public boolean isTransactional() {
+        return partitions.stream().anyMatch(MirrorPartition::transactional);
     }
 
     public long skippedOffsets() {

@@ -41,8 +41,6 @@ public final class Mirrors {
         PROMOTE_WITH_SPLIT_GROUPS(5, "promoting the topics of"),
         CANCEL_PROMOTION(6, "cancelling the promotion of"),
         FAIL_OVER(7, "failing over the topics of"),
-        /** Fails over without rewinding groups to their safe offsets. */
-        FAIL_OVER_WITH_NEWEST_OFFSETS(7, "failing over the topics of"),
         /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
         HOLD_PROMOTION(8, "holding the promotion of"),
         /** Stops the warnings about the way back to Kafka. */
@@ -76,11 +74,30 @@ public final class Mirrors {
         }
     }
 
+    /**
+     * What a failover takes although it is not safe.
+     *
+     * @param records all copied ones, even parts of transactions
+     * @param offsets the groups' last copied ones, even if their output is missing
+     */
+    public record Newest(boolean records, boolean offsets) {
+        static final Newest NOTHING = new Newest(false, false);
+    }
+
     /** Where a mirror topic comes from. */
     public record Origin(String link, String sourceClusterId, MirrorStage stage) {}
 
     /** Changes a link, or with {@code dryRun} only checks the change. The response names the topics concerned. */
     public AlterMirrorResponse alter(String link, Action action, Selection selection, boolean dryRun) {
+        return alter(link, action, selection, Newest.NOTHING, dryRun);
+    }
+
+    /** Like {@link #alter} for a failover. */
+    public AlterMirrorResponse failOver(String link, Selection selection, Newest newest, boolean dryRun) {
+        return alter(link, Action.FAIL_OVER, selection, newest, dryRun);
+    }
+
+    private AlterMirrorResponse alter(String link, Action action, Selection selection, Newest newest, boolean dryRun) {
         requireSupport();
         client.retry(() -> ClusterFormat.require(client));
         AlterMirrorRequest request = new AlterMirrorRequest(
@@ -92,8 +109,8 @@ public final class Mirrors {
                 selection.bytesPerSecond() == null ? 0 : selection.bytesPerSecond(),
                 dryRun,
                 action == Action.PROMOTE_WITH_SPLIT_GROUPS,
-                action == Action.FAIL_OVER_WITH_NEWEST_OFFSETS,
-                false);
+                newest.offsets(),
+                newest.records());
         return client.retrying(() -> {
             AlterMirrorResponse response = client.call(request);
             client.check(

@@ -20,13 +20,20 @@ public final class MirrorAnswers {
     }
 
     public static Topic orders(int stage, int partitionCount, Partition.Builder... led) {
+        return topic(stage, partitionCount, led).build();
+    }
+
+    public static Topic ordersWithCut(long cutMs, Partition.Builder... all) {
+        return topic(0, all.length, all).cutMs(cutMs).build();
+    }
+
+    private static Topic.Builder topic(int stage, int partitionCount, Partition.Builder... led) {
         return Topic.builder()
                 .name("orders")
                 .sourceClusterId("kafka-id")
                 .stage((byte) stage)
                 .partitionCount(partitionCount)
-                .partitions(Stream.of(led).map(Partition.Builder::build).toList())
-                .build();
+                .partitions(Stream.of(led).map(Partition.Builder::build).toList());
     }
 
     public static Partition.Builder copying(int partition, long copied, long sourceEnd) {

@@ -36,6 +36,8 @@ public record Comparison(
         DELETED_MEANWHILE("one side deleted them during the comparison"),
         OPEN_TRANSACTION("they follow the start of an open transaction"),
         NOT_COPIED("the mirror has not copied them"),
+        HELD("the mirror holds them back until the link reaches its next cut"),
+        REMOVED("the failover has removed records among them, to end at its cut"),
         AFTER_PROMOTION("they were written here after the promotion"),
         MAYBE_COMPACTED("one side lacks some of them, and has records beyond the copy that may have replaced them;"
                 + " verify later, or with --source"),

@@ -40,7 +40,7 @@ public final class MirrorVerification {
      * Has either a comparison, or the reason why there is none.
      *
      * @param promoted whether the copy has ended
-     * @param lacking how many offsets the source had beyond the end of the partition here
+     * @param lacking how many offsets the source had beyond the end of the partition here, and how many a failover gave up
      */
     public record Result(
             TopicPartition partition,
@@ -92,15 +92,16 @@ public final class MirrorVerification {
         if (beyond.isEmpty()) {
             return result;
         }
-        Side here = new LeaderDigests(cluster, link, result.partition()).side(false);
+        LeaderDigests leader = new LeaderDigests(cluster, link, result.partition());
         try {
             while (true) {
-                long lacking = Math.max(
-                        0,
-                        beyond.get().end()
-                                - Math.max(beyond.get().start(), here.bounds().highWatermark()));
+                DigestMirrorResponse here = leader.describe();
+                long end = Math.max(here.highWatermark(), here.withheldEnd());
+                long lacking =
+                        Math.max(0, beyond.get().end() - Math.max(beyond.get().start(), end));
                 if (lacking == 0 || result.promoted() || System.nanoTime() - deadlineNanos > 0) {
-                    return new Result(result.partition(), comparison, null, result.promoted(), lacking);
+                    return new Result(
+                            result.partition(), comparison, null, result.promoted(), result.lacking() + lacking);
                 }
                 KafkaClient.pause(POLL_MS);
             }
@@ -119,7 +120,11 @@ public final class MirrorVerification {
             Comparison comparison = compare(partition, promoted);
             records += comparison.records();
             unreachable = 0;
-            return new Result(partition, comparison, null, promoted, 0);
+            long removed = comparison.leftOut().stream()
+                    .filter(range -> range.reason() == Comparison.Reason.REMOVED)
+                    .mapToLong(range -> range.end() - range.start())
+                    .sum();
+            return new Result(partition, comparison, null, promoted, removed);
         } catch (ClientException e) {
             boolean timedOut = e.retriable() && System.nanoTime() - startNanos >= cluster.timeoutMs() * 1_000_000L;
             unreachable = timedOut || e.error() == ErrorCode.INVALID_CONFIG ? unreachable + 1 : 0;
@@ -136,6 +141,6 @@ public final class MirrorVerification {
                         mirror.compacted(),
                         new PartitionComparer.Limits(MAX_GAPS, promoted ? 0 : COPY_WAIT_MS),
                         (fraction, more) -> progress.at((done + fraction) / partitions, partition, records + more))
-                .run(mirror.copiedOffset(), promoted);
+                .run(mirror.copiedOffset(), Math.max(mirror.copiedOffset(), mirror.withheldEnd()), promoted);
     }
 }

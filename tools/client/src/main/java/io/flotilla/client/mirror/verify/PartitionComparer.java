@@ -64,12 +64,17 @@ final class PartitionComparer {
         this.mirrorGaps = new Gaps("mirror", mirror, source);
     }
 
+    Comparison run(long copiedOffset, boolean promoted) {
+        return run(copiedOffset, copiedOffset, promoted);
+    }
+
     /**
      * @param copiedOffset where the copy ended just before this call
+     * @param withheldEnd where it ended with its held or removed records; no lower
      * @param promoted whether the mirror's records from there on are its own
      */
-    Comparison run(long copiedOffset, boolean promoted) {
-        chooseRange(copiedOffset, promoted);
+    Comparison run(long copiedOffset, long withheldEnd, boolean promoted) {
+        chooseRange(copiedOffset, withheldEnd, promoted);
         checkpoint = new Checkpoint(start, 0, 0);
         position = start;
         int restarts = 0;
@@ -93,7 +98,7 @@ final class PartitionComparer {
         return new Comparison(start, position, records, compacted, List.copyOf(differences), ranges);
     }
 
-    private void chooseRange(long copiedOffset, boolean promoted) {
+    private void chooseRange(long copiedOffset, long withheldEnd, boolean promoted) {
         Side.Bounds here = mirror.bounds();
         Side.Bounds there = source.bounds();
         long bothEnd = Math.min(copiedOffset, there.highWatermark());
@@ -102,9 +107,10 @@ final class PartitionComparer {
         leaveOut(here.start(), Math.min(start, copiedOffset), Reason.DELETED_AT_SOURCE);
         leaveOut(there.start(), Math.min(start, bothEnd), Reason.DELETED_AT_MIRROR);
         leaveOut(end, bothEnd, Reason.OPEN_TRANSACTION);
-        leaveOut(Math.max(copiedOffset, there.start()), there.highWatermark(), Reason.NOT_COPIED);
+        leaveOut(copiedOffset, withheldEnd, promoted ? Reason.REMOVED : Reason.HELD);
+        leaveOut(Math.max(withheldEnd, there.start()), there.highWatermark(), Reason.NOT_COPIED);
         if (promoted) {
-            leaveOut(copiedOffset, here.highWatermark(), Reason.AFTER_PROMOTION);
+            leaveOut(withheldEnd, here.highWatermark(), Reason.AFTER_PROMOTION);
         }
         if (there.highWatermark() < copiedOffset) {
             differs(there.highWatermark(), Field.OFFSET, "the source ends here, but the copy ends at " + copiedOffset);
