@@ -40,8 +40,11 @@ public final class FailoverSimulation {
     public enum Switch {
         /** Loses nothing, and repeats no finished job. The primary lives until the mirrors are open. */
         PROMOTION,
+        /** Ends at a cut, so it splits no transaction and repeats no result. */
         FAILOVER,
-        /** Makes groups skip input. */
+        /** Keeps all copied records, as a failover from Kafka does. */
+        FAILOVER_WITH_NEWEST_RECORDS,
+        /** Keeps all copied records too, and makes groups skip input. */
         FAILOVER_WITH_NEWEST_OFFSETS
     }
 
@@ -51,7 +54,7 @@ public final class FailoverSimulation {
     private final FailoverPlan plan;
     private final Switch kind;
     private final RestoreOperator primary;
-    private final ScriptedCluster standby;
+    private final RestoreOperator standby;
     private final Ledger ledger;
 
     private FailoverSimulation(SimOptions options, Variant variant, FailoverPlan plan, Switch kind) {
@@ -93,6 +96,11 @@ public final class FailoverSimulation {
         Deployment producers = ledger.startProducers(target(Subnet.PRIMARY));
         Deployment consumers = ledger.startConsumers(target(Subnet.PRIMARY));
         awaitCopiedGroups();
+        if (kind == Switch.FAILOVER) {
+            ledger.awaitNone(() -> new MirrorOperator(standby, FailoverPlan.LINK).cutMs() >= 0
+                    ? List.of()
+                    : List.of("the link reaches no cut"));
+        }
 
         if (random.nextBoolean()) {
             // Otherwise the queue is ahead of the link, and the standby gets no waiting job.
@@ -120,7 +128,11 @@ public final class FailoverSimulation {
         if (dies) {
             restartPrimary();
         }
-        Loss loss = kind == Switch.PROMOTION ? Loss.NONE : Loss.ofFailover(copied, ledger.mark());
+        Loss loss = switch (kind) {
+            case PROMOTION -> Loss.NONE;
+            case FAILOVER -> Loss.ofFailoverAtCut(copied, ledger.mark());
+            case FAILOVER_WITH_NEWEST_RECORDS, FAILOVER_WITH_NEWEST_OFFSETS -> Loss.ofFailover(copied, ledger.mark());
+        };
         // The standby lacks whatever the primary acknowledges now, so the ledger would miss it.
         standby.pass(2_000);
         if (!dies && primary.cluster.running().stream().anyMatch(broker -> closedTopics(broker) > 0)) {
@@ -209,7 +221,9 @@ public final class FailoverSimulation {
             standby.pass(random.nextInt(3_000));
             alter(request(MirrorAction.UPDATE).bytesPerSecond(-1));
         } else {
-            alter(request(MirrorAction.FAILOVER).newestOffsets(kind == Switch.FAILOVER_WITH_NEWEST_OFFSETS));
+            alter(request(MirrorAction.FAILOVER)
+                    .newestRecords(kind != Switch.FAILOVER)
+                    .newestOffsets(kind == Switch.FAILOVER_WITH_NEWEST_OFFSETS));
         }
         standby.await(
                 () -> standby.cluster.all().stream().allMatch(FailoverSimulation::isPromoted),

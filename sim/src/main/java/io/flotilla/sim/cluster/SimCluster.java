@@ -315,6 +315,12 @@ public final class SimCluster {
         return untiered != null ? untiered : metadata.unfinished();
     }
 
+    /** Like {@link #unfinished}, but only for the logs. */
+    public String unsettled() {
+        String ailing = ailing();
+        return ailing != null ? ailing : behind(oracle);
+    }
+
     /** What is not as it should be in a cluster that is at work, in words, or null. */
     public String ailing() {
         for (SimBroker broker : brokers) {
@@ -362,6 +368,10 @@ public final class SimCluster {
                 if (replica.log().committedIndex() < oracle.committed(replica)) {
                     return replica.name() + " on broker " + broker.id() + " knows "
                             + replica.log().committedIndex() + " to be committed, not " + oracle.committed(replica);
+                }
+                if (replica.highWatermark() < replica.committedOffset()) {
+                    return replica.name() + " on broker " + broker.id() + " holds its records from "
+                            + replica.highWatermark();
                 }
                 if (replica.lastStableOffset() < replica.highWatermark()) {
                     return "the last stable offset of " + replica.name() + " on broker " + broker.id()

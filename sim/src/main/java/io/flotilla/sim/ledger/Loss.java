@@ -43,6 +43,11 @@ public record Loss(
         return new Loss(0, to, survived, false, false, false);
     }
 
+    /** The same for a failover that ends at a cut. */
+    public static Loss ofFailoverAtCut(Map<Partition, Long> survived, long to) {
+        return new Loss(0, to, survived, false, false, true);
+    }
+
     /** The loss of forced recoveries from replicas that had these last stable offsets. */
     public static Loss ofForcedRecovery(Map<Partition, Long> survived, long to) {
         return new Loss(0, to, survived, true, true, false);

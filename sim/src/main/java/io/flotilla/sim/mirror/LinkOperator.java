@@ -195,6 +195,8 @@ public final class LinkOperator {
                 .action(action.code())
                 .topics(topics)
                 .allowSplitGroups(sawSplitGroup)
+                // The ledgers know of no removed records. StandbySimulation fails over at a cut.
+                .newestRecords(action == MirrorAction.FAILOVER)
                 .build();
     }
 

@@ -5,6 +5,8 @@ import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.mirror.MirrorMark;
+import io.flotilla.log.mirror.Removal;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Origin;
@@ -26,6 +28,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,8 +58,14 @@ final class BackupOracle {
         private final NavigableMap<Long, Entry> visible = new TreeMap<>();
         private final Map<Long, NavigableMap<Long, Entry>> open = new TreeMap<>();
 
+        /** By a transactional record's offset, that of its marker. */
+        private final Map<Long, Long> markers = new HashMap<>();
+
         void add(RecordBatch batch) {
             if (TransactionMarker.is(batch)) {
+                open.getOrDefault(batch.producerId(), new TreeMap<>())
+                        .keySet()
+                        .forEach(offset -> markers.put(offset, batch.baseOffset()));
                 end(batch.producerId(), TransactionMarker.parse(batch).commit());
                 return;
             }
@@ -72,6 +81,13 @@ final class BackupOracle {
             if (ended != null && commit) {
                 visible.putAll(ended);
             }
+        }
+
+        /** Drops what a failover gave up: the records from its cut on, and those whose marker is. */
+        void remove(Removal removal) {
+            visible.subMap(removal.startOffset(), removal.endOffset())
+                    .keySet()
+                    .removeIf(offset -> markers.getOrDefault(offset, offset) >= removal.cutOffset());
         }
 
         /** The offset of each key's value. Unless the topic is keyed, each record counts as a key of its own. */
@@ -92,6 +108,7 @@ final class BackupOracle {
         final String listPrefix;
         final String objectPrefix;
         final Contents committed = new Contents();
+        final Set<Removal> removals = new HashSet<>();
         /** {@link #committed} has every batch below this offset. */
         long readOffset;
 
@@ -154,8 +171,13 @@ final class BackupOracle {
         }
         Truth truth = truths.computeIfAbsent(oracle.historyOf(replica), _ -> begin(replica, clusterId));
         truth.keyed |= replica.config().compact();
-        if (replica.isLeading() && replica.highWatermark() > truth.askedOffset) {
-            truth.askedOffset = replica.highWatermark();
+        MirrorMark mark = replica.log().mirror().at(replica.log().committedIndex());
+        if (mark != null) {
+            truth.removals.addAll(mark.removals());
+        }
+        // The markers of a mirror's released records may lie beyond its high watermark.
+        if (replica.isLeading() && replica.committedOffset() > truth.askedOffset) {
+            truth.askedOffset = replica.committedOffset();
             read(replica, truth);
         }
     }
@@ -175,7 +197,7 @@ final class BackupOracle {
 
     private static void read(Replica replica, Truth truth) {
         var _ = replica.log()
-                .fetch(truth.readOffset, replica.highWatermark(), MAX_BYTES, true)
+                .fetch(truth.readOffset, replica.committedOffset(), MAX_BYTES, true)
                 .thenAccept(result -> {
                     if (result instanceof ReadResult.Batches batches) {
                         long before = truth.readOffset;
@@ -186,7 +208,7 @@ final class BackupOracle {
                             }
                         });
                         batches.bytes().release();
-                        if (truth.readOffset > before && truth.readOffset < replica.highWatermark()) {
+                        if (truth.readOffset > before && truth.readOffset < replica.committedOffset()) {
                             read(replica, truth);
                         }
                     }
@@ -207,6 +229,7 @@ final class BackupOracle {
             return;
         }
         Map<String, Long> found = store.inspect(objects -> contents(truth)).table(saved, truth.keyed);
+        truth.removals.forEach(truth.committed::remove);
         Map<String, Long> expected = truth.committed.table(saved, truth.keyed);
         if (truth.readOffset >= Math.max(truth.askedOffset, saved.endOffset()) && !found.equals(expected)) {
             String key = Stream.concat(found.keySet().stream(), expected.keySet().stream())

@@ -4,6 +4,7 @@ import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.sim.ledger.Deployment;
+import io.flotilla.sim.ledger.Ledger.Target;
 import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.GroupStart;
@@ -45,7 +46,11 @@ public final class Pipeline {
                     TRANSFERS.stream(), Stream.of(REPARTITION, CHANGELOG, STATEMENTS, NOTES))
             .toList();
 
-    static final String GROUP = Copier.GROUP;
+    /** A further partition and a further topic for transfers; see {@link #addInput}. */
+    public static final List<Partition> LATE_INPUTS =
+            List.of(new Partition("transfers", 2), new Partition("refunds", 0));
+
+    public static final String GROUP = Copier.GROUP;
 
     private static final int TELLERS = 2;
     private static final int PAUSE_MS = 100;
@@ -56,12 +61,15 @@ public final class Pipeline {
     private final SimNetwork network;
     private final SimWorld world;
     private final History history;
-    private final int brokers;
     private final boolean trimsInputs;
     private final ClientOracle oracle;
 
     private final Set<String> requiredTransfers = new LinkedHashSet<>();
     private final Set<String> requiredNotes = new LinkedHashSet<>();
+    private final List<Partition> inputs = new ArrayList<>(TRANSFERS);
+    private Target target;
+    private int purgePauseMs;
+    private int riskyOneIn;
     private int runs;
     private long startMark;
     private Deployment clients;
@@ -74,7 +82,7 @@ public final class Pipeline {
         this.network = network;
         this.world = network.world();
         this.history = new History(() -> world.now() / SimWorld.MILLIS);
-        this.brokers = brokers;
+        this.target = new Target(Subnet.PRIMARY, brokers);
         this.trimsInputs = trimsInputs;
         this.clients = deploy();
         this.oracle = new ClientOracle() {
@@ -94,7 +102,7 @@ public final class Pipeline {
     }
 
     private Deployment deploy() {
-        return new Deployment(network, Subnet.PRIMARY, "run" + runs++);
+        return new Deployment(network, target.subnet(), "run" + runs++);
     }
 
     /**
@@ -104,31 +112,61 @@ public final class Pipeline {
      */
     public void start(int purgePauseMs, int riskyOneIn) {
         startMark = history.mark();
-        var context = new TransactionalApplication.Context(
-                world, clients::newClient, history, oracle, brokers, PAUSE_MS, riskyOneIn);
+        this.purgePauseMs = purgePauseMs;
+        this.riskyOneIn = riskyOneIn;
         for (int i = 1; i <= TELLERS; i++) {
             clients.run(new TransactionalApplication(
-                    "teller" + i, context, (client, directory) -> new Teller(world.newRandom())));
+                    "teller" + i, context(), (client, directory) -> new Teller(world.newRandom(), inputs)));
         }
-        for (Partition input : TRANSFERS) {
-            clients.run(new TransactionalApplication(
-                    "copier" + input.number(),
-                    context,
-                    (client, directory) -> new Copier(
-                            client, history, directory, oracle, input, REPARTITION, 1, GroupStart.Reset.EARLIEST)));
-            if (trimsInputs) {
-                purge(input, purgePauseMs);
-            }
-        }
+        inputs.forEach(this::copy);
         clients.run(new TransactionalApplication(
-                "accountant", context, (client, directory) -> new Accountant(client, history, directory, oracle)));
-        purge(REPARTITION, purgePauseMs);
+                "accountant", context(), (client, directory) -> new Accountant(client, history, directory, oracle)));
+        purge(REPARTITION);
         clients.run(new ProducerWorkload(
-                clients.newClient("clerk"), history, brokers, List.of(NOTES.topic()), 1, NOTES_PAUSE_MS, oracle));
+                clients.newClient("clerk"),
+                history,
+                target.brokers(),
+                List.of(NOTES.topic()),
+                1,
+                NOTES_PAUSE_MS,
+                oracle));
     }
 
-    private void purge(Partition partition, int pauseMs) {
-        new Purger(clients.newClient("purger-" + partition), brokers, partition, pauseMs).start();
+    /** Lets the running tellers write to one more partition, which must exist from now on. */
+    public void addInput(Partition input) {
+        inputs.add(input);
+        copy(input);
+    }
+
+    /** Returns the {@link #PARTITIONS} and the added inputs. */
+    public List<Partition> partitions() {
+        return Stream.concat(PARTITIONS.stream(), inputs.stream()).distinct().toList();
+    }
+
+    private TransactionalApplication.Context context() {
+        return new TransactionalApplication.Context(
+                world, clients::newClient, history, oracle, target.brokers(), PAUSE_MS, riskyOneIn);
+    }
+
+    private void copy(Partition input) {
+        clients.run(new TransactionalApplication(
+                "copier" + inputs.indexOf(input),
+                context(),
+                (client, directory) -> new Copier(
+                        client, history, directory, oracle, input, REPARTITION, 1, GroupStart.Reset.EARLIEST)));
+        if (trimsInputs) {
+            purge(input);
+        }
+    }
+
+    private void purge(Partition partition) {
+        new Purger(clients.newClient("purger-" + partition), target.brokers(), partition, purgePauseMs).start();
+    }
+
+    /** Kills all clients. The next ones connect to another cluster. */
+    public void moveTo(Target next) {
+        target = next;
+        stop();
     }
 
     /** Kills all clients. */
@@ -176,9 +214,17 @@ public final class Pipeline {
                 () -> unfinished(running).toString());
         require(Long.MAX_VALUE, Long.MAX_VALUE);
         stop();
-        Map<Partition, List<Event.Read>> read = readAll();
+        return audit(readAll());
+    }
+
+    /**
+     * Checks the committed records of a cluster or a broker after {@link #check}, and returns the number of statements.
+     *
+     * @throws SimulationFailure for the same faults in the records
+     */
+    public int audit(Map<Partition, List<Event.Read>> read) {
         Books books = Books.of(
-                TRANSFERS.stream()
+                inputs.stream()
                         .flatMap(input -> recordsOf(read, input).stream())
                         .toList(),
                 recordsOf(read, STATEMENTS),
@@ -203,13 +249,13 @@ public final class Pipeline {
 
     private Map<Partition, List<Event.Read>> readAll() {
         Map<Partition, List<Event.Read>> read = new HashMap<>();
-        for (Partition partition : PARTITIONS) {
+        for (Partition partition : partitions()) {
             SimClient client = clients.newClient("auditor-" + partition);
-            var scan = new PartitionScan(client, history, new Directory(client, brokers), oracle, partition);
+            var scan = new PartitionScan(client, history, new Directory(client, target.brokers()), oracle, partition);
             client.after(0, () -> scan.read(records -> read.put(partition, records)));
         }
         world.runUntil(
-                () -> read.size() == PARTITIONS.size(),
+                () -> read.size() == partitions().size(),
                 PATIENCE_SECONDS,
                 () -> "only " + read.keySet() + " can be read to the end");
         return read;

@@ -1,5 +1,6 @@
 package io.flotilla.sim.pipeline;
 
+import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.transactions.TransactionJob;
 import io.flotilla.sim.workloads.transactions.TransactionalBatches.Write;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer;
@@ -8,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Writes one transfer per transaction: the debit to one partition, and the credit to the other. */
-record Teller(RandomGenerator random) implements TransactionJob {
+/** Writes one transfer per transaction: the debit to the first input, and the credit to another one. The list may grow. */
+record Teller(RandomGenerator random, List<Partition> inputs) implements TransactionJob {
     /** So few that compaction soon removes each balance. */
     private static final int ACCOUNTS = 6;
 
@@ -24,12 +25,14 @@ record Teller(RandomGenerator random) implements TransactionJob {
     public void write(
             TransactionalProducer producer, boolean concluding, long deliveryTimeoutMs, Consumer<Status> done) {
         int amount = 1 + random.nextInt(MAX_AMOUNT);
-        producer.send(List.of(posting(producer, 0, -amount), posting(producer, 1, amount)), deliveryTimeoutMs, done);
+        int credited = inputs.size() == 2 ? 1 : random.nextInt(1, inputs.size());
+        producer.send(
+                List.of(posting(producer, 0, -amount), posting(producer, credited, amount)), deliveryTimeoutMs, done);
     }
 
     private Write posting(TransactionalProducer producer, int partition, int amount) {
         Posting posting = new Posting(producer.transaction(), "account" + random.nextInt(ACCOUNTS), amount);
-        return new Write(Pipeline.TRANSFERS.get(partition), List.of(posting.key()), List.of());
+        return new Write(inputs.get(partition), List.of(posting.key()), List.of());
     }
 
     @Override

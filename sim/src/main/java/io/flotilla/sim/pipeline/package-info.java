@@ -1,4 +1,4 @@
-/** An exactly-once application in the manner of Kafka Streams, by which a simulation judges a restore from the object store. */
+/** An exactly-once application in the manner of Kafka Streams, by which a simulation judges a restore from the object store or a failover. */
 @NullMarked
 package io.flotilla.sim.pipeline;
 
