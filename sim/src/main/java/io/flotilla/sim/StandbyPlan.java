@@ -88,7 +88,7 @@ public record StandbyPlan(
                         .collect(Collectors.joining(",")));
         if (source == Subnet.PRIMARY) {
             // Partitions compete for so small a response, so some fall further behind than others.
-            properties.put(link + ".fetch.max.bytes", "4096");
+            properties.put(link + ".fetch.max.bytes", String.valueOf(Math.max(4_096, 256 * roundTripMs)));
         }
         properties.put("mirror.sync.interval.ms", "300");
         properties.put("mirror.promotion.quiet.ms", "300");

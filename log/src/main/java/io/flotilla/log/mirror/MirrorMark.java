@@ -37,7 +37,7 @@ public record MirrorMark(
      * What a new leader needs to go on.
      *
      * @param startOffset where the copy began
-     * @param resumeOffset the source had nothing below this offset when the copy began, or last skipped
+     * @param resumeOffset where the copy began, or the end of its last skip
      * @param skippedOffsets how many the source deleted before they were copied
      * @param epoch the source's leader epoch of the offsets from {@code epochOffset} on
      * @param previousEpoch that of the offset before {@code epochOffset}
@@ -70,6 +70,11 @@ public record MirrorMark(
         public Progress skipping(long endOffset, long sourceStart) {
             long skipped = skippedOffsets + sourceStart - Math.max(endOffset, resumeOffset);
             return new Progress(startOffset, sourceStart, skipped, NO_EPOCH, endOffset, NO_EPOCH, completeMs);
+        }
+
+        /** The end of the last skip, or 0. An adopted log resumes at its own end, and has skipped nothing. */
+        public long skippedTo() {
+            return skippedOffsets > 0 ? resumeOffset : 0;
         }
 
         public Progress completeAt(long millis) {
@@ -136,7 +141,7 @@ public record MirrorMark(
             return Long.MAX_VALUE;
         }
         // The records before a skip may have lost their markers, so no later cut releases them.
-        return logStartOffset < progress.resumeOffset() ? hold.offset() : Math.max(hold.offset(), releasedOffset);
+        return logStartOffset < progress.skippedTo() ? hold.offset() : Math.max(hold.offset(), releasedOffset);
     }
 
     /** After a promotion at {@code endOffset}: the offset below which the log has all that this generation copied. */

@@ -48,6 +48,22 @@ class MirrorFromFlotillaTest extends MirrorScenario {
     }
 
     @Test
+    void anAdoptedLogReachesCutsAndKeepsItsOwnRecords() {
+        alter(OLD, "back", CREATE);
+        awaitReport(List.of(OLD), report -> report.minCutOffset() >= 0);
+        Replica source = replica(leader(STANDBY));
+        for (var batch : List.of(transactional(8, 0, "d"), marker(8, true))) {
+            cluster.await(source.loop().call(() -> source.append(batch)));
+        }
+        awaitReport(List.of(OLD), report -> report.heldOffset() == 5);
+
+        alter(OLD, "back", PROMOTE);
+
+        awaitReport(List.of(OLD), report -> report.state() == PROMOTED);
+        assertThat(readCommitted(OLD)).containsExactly("0=a", "1=b", "2=c", "3=d");
+    }
+
+    @Test
     @Tag("full")
     void aLogWithTheSameEndButOtherRecordsIsNotAdopted() {
         cluster.broker(OLD).kill();

@@ -10,6 +10,7 @@ import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.log.mirror.Removal;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.record.RecordBatch;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,7 @@ final class CopyHold {
         boolean ends = hold.isActive()
                 && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - neededNanos) >= rules.holdQuietMs()
                 && heldOffset(mark) >= neededUntilOffset
-                && replica.offsets().logStartOffset() >= mark.progress().resumeOffset();
+                && replica.offsets().logStartOffset() >= mark.progress().skippedTo();
         return ends ? mark.with(hold.from(Hold.NONE)) : mark;
     }
 
@@ -108,7 +109,7 @@ final class CopyHold {
 
     /** The log start that a promotion needs: the records that it keeps must not lie before a skip. */
     long startAtPromotion(MirrorMark mark) {
-        return endsAtCut(mark) ? cutMark().startOffset() : mark.progress().resumeOffset();
+        return endsAtCut(mark) ? cutMark().startOffset() : mark.progress().skippedTo();
     }
 
     private boolean endsAtCut(MirrorMark mark) {
@@ -137,6 +138,16 @@ final class CopyHold {
                 .heldOffset(committed.isHolding() ? replica.highWatermark() : -1)
                 .cutEnd(removal == null ? -1 : removal.cutOffset())
                 .minCutOffset(hold == null ? -1 : hold.minCutOffset())
-                .resumeOffset(committed.progress().resumeOffset());
+                .resumeOffset(missingBelow(committed.progress()));
+    }
+
+    /** The source had deleted the records below this offset before they were copied. An adopted log has its own from before the copy. */
+    private long missingBelow(MirrorMark.Progress progress) {
+        List<Long> ends = Objects.requireNonNull(replica.mirror().topic()).adoptedAt();
+        int partition = replica.id().partition();
+        boolean continuesOwnLog = partition < ends.size() && ends.get(partition) == progress.resumeOffset();
+        return continuesOwnLog
+                ? Math.min(progress.resumeOffset(), replica.offsets().logStartOffset())
+                : progress.resumeOffset();
     }
 }
