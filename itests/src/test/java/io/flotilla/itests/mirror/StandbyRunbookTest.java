@@ -129,8 +129,10 @@ final class StandbyRunbookTest {
             payer.initTransactions();
             payer.beginTransaction();
             payer.send(new ProducerRecord<>("payments", "debit")).get();
-            Await.untilAsserted(() ->
-                    assertThat(standby.shop.clients().consumeAll("payments")).hasSize(1));
+            Await.untilAsserted(() -> assertThat(Mirrored.status(standby.admin, "primary", "payments")
+                            .at("/partitions/0/cutEnd")
+                            .asLong())
+                    .isOne());
             standby.admin.out("mirror pause primary");
             Await.untilAsserted(() -> assertThat(standby.admin.out("mirror status primary --partitions"))
                     .doesNotContain("copying", "caught up"));
