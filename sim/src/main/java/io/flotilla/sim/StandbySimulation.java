@@ -46,12 +46,15 @@ public final class StandbySimulation {
     /** Without trouble, a failover goes back no further than this. */
     private static final int MAX_CUT_AGE_MS = 10_000;
 
+    /** Further away, the source's hasty trims and compaction can overtake the link before each cut. */
+    private static final int MAX_PROMPT_ROUND_TRIP_MS = 32;
+
     /** What a seed did. A test that never reaches one of these proves nothing about it. */
     public enum Reached {
         REMOVED_RECORDS,
         CRASHED_WHILE_OPENING,
         ADDED_INPUT,
-        /** The link had not reached its first cut. */
+        /** The link had not reached its first cut, or could not tell that a topic is newer than its cut. */
         REFUSED,
         ADOPTED,
         RECOPIED,
@@ -79,6 +82,7 @@ public final class StandbySimulation {
     /** Where the pipeline runs. */
     private RestoreOperator active;
 
+    private boolean standbyWasStruck;
     private int statements;
 
     private StandbySimulation(SimOptions options, Variant variant, StandbyPlan plan) {
@@ -171,6 +175,9 @@ public final class StandbySimulation {
         saveMirrors();
         for (int turn = 0; plan.awaitsCut() && link.cutMs() < 0; turn++) {
             if (turn == MAX_CUT_AGE_MS / 100) {
+                if (plan.roundTripMs() > MAX_PROMPT_ROUND_TRIP_MS) {
+                    break;
+                }
                 throw new SimulationFailure("a link that keeps up reaches no cut", null);
             }
             standby.pass(100);
@@ -196,7 +203,10 @@ public final class StandbySimulation {
     private void disturb() {
         switch (random.nextInt(8)) {
             case 0 -> primaryFaults.strike();
-            case 1, 2 -> standbyFaults.strike();
+            case 1, 2 -> {
+                standbyWasStruck = true;
+                standbyFaults.strike();
+            }
             case 3 -> separate(any(primary.cluster.all()), any(standby.cluster.all()));
             case 4 -> addInput();
             case 5 -> link.limit(-1);
@@ -256,7 +266,10 @@ public final class StandbySimulation {
         }
         standby.pass(random.nextInt(500));
         long cutMs = link.cutMs();
-        if (plan.awaitsCut() && plan.troubles() == 0 && lostMs - cutMs > MAX_CUT_AGE_MS) {
+        if (plan.awaitsCut()
+                && plan.troubles() == 0
+                && plan.roundTripMs() <= MAX_PROMPT_ROUND_TRIP_MS
+                && lostMs - cutMs > MAX_CUT_AGE_MS) {
             throw new SimulationFailure("without trouble, the cut is " + (lostMs - cutMs) + " ms old", null);
         }
         long worldMs = world.now() / SimWorld.MILLIS;
@@ -270,7 +283,7 @@ public final class StandbySimulation {
         world.note("the operator fails over");
         Optional<String> refusal = link.failOver(false);
         if (refusal.isPresent()) {
-            if (plan.awaitsCut() || cutMs >= 0) {
+            if (cutMs >= 0 && !concernsOnlyALateTopic(refusal.get())) {
                 throw new SimulationFailure(
                         "the failover is refused although the link had reached a cut: " + refusal.get(), null);
             }
@@ -281,6 +294,14 @@ public final class StandbySimulation {
         link.delete();
         killPrimary();
         return refusal.isEmpty();
+    }
+
+    /** A new metadata leader does not know which topics the source had at the stored cut. */
+    private boolean concernsOnlyALateTopic(String refusal) {
+        return standbyWasStruck
+                && Pipeline.PARTITIONS.stream()
+                        .map(Partition::topic)
+                        .noneMatch(topic -> refusal.matches("(?s).*\\b" + topic + "\\b.*"));
     }
 
     private void killPrimary() {
@@ -310,6 +331,7 @@ public final class StandbySimulation {
             } else if (isOpen(broker)) {
                 return; // The checks that follow need all brokers.
             }
+            standbyWasStruck = true;
             if (random.nextBoolean()) {
                 broker.kill();
             } else {

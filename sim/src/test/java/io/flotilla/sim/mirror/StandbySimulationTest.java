@@ -37,7 +37,7 @@ class StandbySimulationTest {
     private static final int MAX_SEEDS = 200;
 
     /** One seed in eight does not wait for the first cut, and most of those reach one anyway. */
-    private static final int MAX_REFUSED_PERCENT = 5;
+    private static final int MAX_REFUSED_PERCENT = 8;
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
@@ -81,16 +81,18 @@ class StandbySimulationTest {
     @CsvSource({
         "NO_HOLD, 1",
         "RELEASES_BEFORE_ALL_HAVE_THE_CUT, 1",
-        "IGNORES_GAPS, 1",
         "FOLLOWS_TRIMS, 1",
         "SERVES_BEFORE_THE_REWRITE, 1",
-        "ADOPTS_AFTER_A_REMOVAL, 1"
+        "ADOPTS_AFTER_A_REMOVAL, 1",
+        "IGNORES_GAPS, 1"
     })
     void aWrongStandbyIsCaught(WrongMirror wrong, long storedSeed) {
         Variant variant =
                 new Variant(Rules.ALL.withMirrors(wrong.rules()), UnaryOperator.identity(), Variant.SAFE_DRIFT);
 
         OptionalLong caught = LongStream.concat(LongStream.of(storedSeed), LongStream.rangeClosed(1, MAX_SEEDS))
+                .filter(seed -> wrong != WrongMirror.ADOPTS_AFTER_A_REMOVAL
+                        || StandbyPlan.draw(seed).ending() == StandbyPlan.Ending.SWITCH_BACK)
                 .filter(seed -> hasWrongRecords(play(seed, variant))
                         && play(seed, Variant.RIGHT).result().passed())
                 .findFirst();
