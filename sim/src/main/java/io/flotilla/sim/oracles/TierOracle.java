@@ -113,9 +113,11 @@ public final class TierOracle {
         Manifest manifest = log.manifest();
         truth.logStart = Math.max(truth.logStart, log.logStartOffset());
         String problem = null;
-        if (log.localStartOffset() > Math.max(log.logStartOffset(), manifest.endOffset())) {
+        // A replica that has lost its newest snapshot learns again from its leader which uploads are committed.
+        long uploaded = Math.max(manifest.endOffset(), truth.newest.endOffset());
+        if (log.localStartOffset() > Math.max(log.logStartOffset(), uploaded)) {
             problem = "has dropped the records below " + log.localStartOffset()
-                    + ", but uploads are committed only up to " + manifest.endOffset();
+                    + ", but uploads are committed only up to " + uploaded;
         }
         Manifest known = truth.compared.add(manifest) ? truth.byIndex.put(manifest.index(), manifest) : null;
         if (known != null && !known.equals(manifest)) {

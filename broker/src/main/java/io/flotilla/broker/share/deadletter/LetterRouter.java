@@ -36,6 +36,8 @@ public record LetterRouter(
         implements DeadLetterWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LetterRouter.class);
     private static final long MIN_BOUND_BYTES = 1 << 20;
+    private static final long NOTICE_RETRY_MS = 500;
+    private static final int NOTICE_RETRIES = 120;
 
     @Override
     public CompletionStage<Integer> write(
@@ -129,18 +131,33 @@ public record LetterRouter(
                         letters,
                         BuiltInDeadLetterTopic.of(source.topic(), groupId).name())
                 .thenComposeAsync(
-                        // The jobs are safe now. A retry for their notices would copy them again.
-                        count -> announce(groupId, source, letters.subList(0, count), topic)
-                                .handle((_, _) -> count),
+                        count -> announce(groupId, source, letters.subList(0, count), topic, NOTICE_RETRIES)
+                                .thenApply(_ -> count),
                         source.loop());
     }
 
-    private CompletionStage<Void> announce(String groupId, ReplicaView source, List<DeadLetter> letters, String topic) {
-        return letters.isEmpty()
-                ? Futures.done()
-                : producer.write(groupId, source, letters, topic, Content.NOTICE)
-                        .thenComposeAsync(
-                                count -> announce(groupId, source, letters.subList(count, letters.size()), topic),
-                                source.loop());
+    /** Retries by itself, because a retry of the whole move would copy the jobs again. Leaves out a notice that can never fit. */
+    private CompletionStage<Void> announce(
+            String groupId, ReplicaView source, List<DeadLetter> letters, String topic, int retries) {
+        if (letters.isEmpty()) {
+            return Futures.done();
+        }
+        return producer.write(groupId, source, letters, topic, Content.NOTICE)
+                .exceptionallyCompose(failure -> {
+                    if (Futures.cause(failure) instanceof LetterTooLargeException) {
+                        return completedFuture(1);
+                    }
+                    return retries > 0 && source.isLeading()
+                            ? Futures.orElse(new CompletableFuture<Integer>(), 0, source.loop(), NOTICE_RETRY_MS)
+                            : CompletableFuture.failedFuture(failure);
+                })
+                .thenComposeAsync(
+                        count -> announce(
+                                groupId,
+                                source,
+                                letters.subList(count, letters.size()),
+                                topic,
+                                count == 0 ? retries - 1 : retries),
+                        source.loop());
     }
 }
