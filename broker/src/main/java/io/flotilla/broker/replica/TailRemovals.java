@@ -62,6 +62,8 @@ final class TailRemovals {
             Removal removal = replica.isServing() ? replica.log.pendingRemoval() : null;
             if (removal == null) {
                 known.remove(replica);
+                // A removal also ends when tiering deletes the segments, whose uploads the leader made after its own.
+                replica.events.holdMoved();
             } else {
                 attempt(replica, removal);
             }
