@@ -22,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * @param awaitsCut whether the link reaches its first cut before the trouble begins
  * @param troubles how many faults and changes precede the failover
  * @param primaryDies false if it only loses its clients, so that the link goes on during the failover
+ * @param purges false if no client trims any topic
  */
 @NullMarked
 public record StandbyPlan(
@@ -35,7 +36,8 @@ public record StandbyPlan(
         boolean awaitsCut,
         int troubles,
         boolean primaryDies,
-        Ending ending) {
+        Ending ending,
+        boolean purges) {
 
     static final String FORTH = "primary";
     static final String BACK = "standby";
@@ -66,7 +68,13 @@ public record StandbyPlan(
                 random.nextInt(8) > 0,
                 random.nextInt(8),
                 random.nextInt(4) > 0,
-                ending);
+                ending,
+                true);
+    }
+
+    /** Without purges, which spoil a lagging link's cuts before the source's compaction can. */
+    public static StandbyPlan withOnlyCompaction() {
+        return new StandbyPlan(1, 1, 4, false, false, false, Store.NOTHING, true, 5, true, Ending.NONE, false);
     }
 
     int brokers(Subnet subnet) {

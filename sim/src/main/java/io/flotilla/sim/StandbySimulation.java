@@ -42,6 +42,7 @@ public final class StandbySimulation {
 
     private static final long NETWORK_BYTES_PER_SECOND = 10 << 20;
     private static final int RISKY_ONE_IN = 4;
+    private static final int NEVER_MS = 3_600_000;
 
     /** Without trouble, a failover goes back no further than this. */
     private static final int MAX_CUT_AGE_MS = 10_000;
@@ -197,7 +198,8 @@ public final class StandbySimulation {
     }
 
     private void startPipeline() {
-        pipeline.start(random.nextInt(50, 600), plan.riskyClients() ? RISKY_ONE_IN : Integer.MAX_VALUE);
+        int purgePauseMs = plan.purges() ? random.nextInt(50, 600) : NEVER_MS;
+        pipeline.start(purgePauseMs, plan.riskyClients() ? RISKY_ONE_IN : Integer.MAX_VALUE);
     }
 
     private void disturb() {

@@ -36,8 +36,8 @@ class StandbySimulationTest {
     private static final boolean TRACE = Boolean.getBoolean("flotilla.sim.trace");
     private static final int MAX_SEEDS = 200;
 
-    /** One seed in eight does not wait for the first cut, and most of those reach one anyway. */
-    private static final int MAX_REFUSED_PERCENT = 8;
+    /** About 8 % are refused. Most do not wait for the first cut, or purge faster than a distant link copies. */
+    private static final int MAX_REFUSED_PERCENT = 12;
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
@@ -75,16 +75,21 @@ class StandbySimulationTest {
         assertThat(missing).isEmpty();
     }
 
+    @Tag("ci")
+    @Test
+    void aFollowerWhoseSegmentsAreTieredBeforeItsRemovalStopsHolding() {
+        assertThat(play(646, Variant.RIGHT).result().failure()).isNull();
+    }
+
     /** Tries the stored seed first. If new timing has changed its run, the search goes on from 1, and prints the seed to store. */
     @Tag("ci")
     @ParameterizedTest
     @CsvSource({
-        "NO_HOLD, 1",
+        "NO_HOLD, 2",
         "RELEASES_BEFORE_ALL_HAVE_THE_CUT, 1",
-        "FOLLOWS_TRIMS, 1",
-        "SERVES_BEFORE_THE_REWRITE, 1",
-        "ADOPTS_AFTER_A_REMOVAL, 1",
-        "IGNORES_GAPS, 1"
+        "FOLLOWS_TRIMS, 3",
+        "SERVES_BEFORE_THE_REWRITE, 2",
+        "ADOPTS_AFTER_A_REMOVAL, 2"
     })
     void aWrongStandbyIsCaught(WrongMirror wrong, long storedSeed) {
         Variant variant =
@@ -101,18 +106,35 @@ class StandbySimulationTest {
         assertThat(caught).isPresent();
     }
 
+    @Tag("ci")
+    @Test
+    void aStandbyThatIgnoresGapsIsCaught() {
+        StandbyPlan plan = StandbyPlan.withOnlyCompaction();
+        Variant variant = new Variant(
+                Rules.ALL.withMirrors(WrongMirror.IGNORES_GAPS.rules()), UnaryOperator.identity(), Variant.SAFE_DRIFT);
+
+        assertThat(LongStream.rangeClosed(30, MAX_SEEDS)
+                        .anyMatch(seed -> hasWrongRecords(play(seed, variant, plan))
+                                && play(seed, Variant.RIGHT, plan).result().passed()))
+                .isTrue();
+    }
+
     private static boolean hasWrongRecords(Outcome outcome) {
         return !outcome.result().passed()
                 && Stream.of("violations", "is gone", "other records")
                         .anyMatch(outcome.result().failure().getMessage()::contains);
     }
 
-    /** Prints each result at once, so that a long run shows its progress. */
     private static Outcome play(long seed, Variant variant) {
+        return play(seed, variant, StandbyPlan.draw(seed));
+    }
+
+    /** Prints each result at once, so that a long run shows its progress. */
+    private static Outcome play(long seed, Variant variant, StandbyPlan plan) {
         SimOptions options = Seeds.options(seed);
-        Outcome outcome = StandbySimulation.run(TRACE ? options.withTrace() : options, variant, StandbyPlan.draw(seed));
+        Outcome outcome = StandbySimulation.run(TRACE ? options.withTrace() : options, variant, plan);
         outcome.result().notes().forEach(System.out::println);
-        System.out.println(describe(outcome));
+        System.out.println(describe(outcome) + ", with " + plan);
         if (!outcome.result().passed() && outcome.result().failure().getCause() != null) {
             outcome.result().failure().getCause().printStackTrace(System.out);
         }
@@ -120,11 +142,9 @@ class StandbySimulationTest {
     }
 
     private static String describe(Outcome outcome) {
-        long seed = outcome.result().options().seed();
-        return "seed %d, %s, %s: %s"
+        return "seed %d, %s: %s"
                 .formatted(
-                        seed,
-                        StandbyPlan.draw(seed),
+                        outcome.result().options().seed(),
                         outcome.reached(),
                         outcome.result().passed()
                                 ? "passed"
