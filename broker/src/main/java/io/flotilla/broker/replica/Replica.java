@@ -457,8 +457,10 @@ public final class Replica extends ReplicaView {
         wake();
         long held = log.heldOffset();
         committedOffset = log.offsetAfter(log.committedIndex());
-        highWatermark = Math.min(committedOffset, held);
-        lastStableOffset = rules.lastStableOffset(log.lastStableOffset(), highWatermark);
+        // A leader with an older cut can renew its hold below what this replica has released. That stays released.
+        long stable = Math.max(log.lastStableOffset(), held == Long.MAX_VALUE ? 0 : lastStableOffset);
+        highWatermark = Math.min(committedOffset, Math.max(held, highWatermark));
+        lastStableOffset = rules.lastStableOffset(stable, highWatermark);
         if (held == Long.MAX_VALUE) {
             committedBytes = log.committedBytes();
             stableBytes = log.stableBytes();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Fails an exactly-once pipeline over to a standby. {@code -Dflotilla.sim.standbys=COUNT} plays more seeds, {@code
@@ -79,6 +80,13 @@ class StandbySimulationTest {
     @Test
     void aFollowerWhoseSegmentsAreTieredBeforeItsRemovalStopsHolding() {
         assertThat(play(646, Variant.RIGHT).result().failure()).isNull();
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(longs = {660, 667})
+    void aRenewedHoldTakesNoReleasedRecordBack(long seed) {
+        assertThat(play(seed, Variant.RIGHT).result().failure()).isNull();
     }
 
     /** Tries the stored seed first. If new timing has changed its run, the search goes on from 1, and prints the seed to store. */
