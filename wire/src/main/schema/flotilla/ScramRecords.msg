@@ -8,6 +8,7 @@ data ClusterScramCredentialRecord versions 0 flexible 0+
   salt          bytes
   storedKey     bytes
   serverKey     bytes
+  loginEpoch    int32 tag 0   # brokers close the user's connections that logged in at a lower one; 0 before format version 10
 
 # A credential that was deleted.
 data ClusterScramRemovalRecord versions 0 flexible 0+

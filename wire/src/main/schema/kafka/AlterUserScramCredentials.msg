@@ -13,6 +13,7 @@ request
     saltedPassword  bytes
     storedKey       bytes tag 10000   # Flotilla's own, for `user import`: both keys replace saltedPassword, which is then empty
     serverKey       bytes tag 10001
+    closeConnections  bool tag 10002  # Flotilla's own: brokers close the connections that the user has opened so far
 
 response
   throttleTimeMs    int32

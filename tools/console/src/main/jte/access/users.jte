@@ -39,6 +39,9 @@
             <label>Password <input name="password" type="password" autocomplete="new-password" required></label>
           </div>
           <label class="check"><input type="checkbox" name="replace" value="1"> Change the password if the user exists</label>
+          <div class="fields">
+            <label>Its open connections <select name="connections"><option value="">Ask if there are some</option><option value="close">Close them: the password has leaked</option><option value="keep">Keep them: a rotation</option></select></label>
+          </div>
         `)
       </section>
     @endif

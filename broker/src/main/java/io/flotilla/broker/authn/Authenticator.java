@@ -50,7 +50,7 @@ public final class Authenticator {
         return settings.get(SaslProperties.FAILURE_DELAY_MS);
     }
 
-    /** Returns the SASL state for a new connection from this IP address. {@code close} runs on any thread if its user is deleted. */
+    /** Returns the SASL state for a new connection from this IP address. {@code close} runs on any thread if its user is deleted or shut out. */
     public SaslSession newSession(String address, Runnable close) {
         return new SaslSession(settings, mechanisms, address, events, clock, sessions, close);
     }

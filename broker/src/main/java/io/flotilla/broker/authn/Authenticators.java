@@ -103,9 +103,9 @@ public final class Authenticators {
                 random.secretBytes(NONCE_BYTES));
     }
 
-    /** Closes the connections of stored users that have no credential any more. Call this whenever the users change. */
+    /** Closes the connections of stored users that have no credential any more, or a higher login epoch. Call this whenever the users change. */
     public void usersChanged() {
-        sessions.closeDeleted();
+        sessions.closeEnded();
     }
 
     /** Stops the periodic fetches of keys. */

@@ -5,6 +5,7 @@ import io.flotilla.broker.authn.SaslStep.Success;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,8 @@ public final class SaslSession {
      * @return completes on {@code loop} and never fails; a success carries the lifetime of the session
      */
     public CompletableFuture<SaslStep> evaluate(byte[] token, Executor loop) {
+        // Read first, so that a password that is replaced during its check counts as the old one.
+        ScramUsers before = sessions.users();
         CompletableFuture<SaslStep> step;
         try {
             step = Objects.requireNonNull(exchange).evaluate(token, address);
@@ -99,7 +102,7 @@ public final class SaslSession {
         } catch (RuntimeException e) {
             step = CompletableFuture.failedFuture(e);
         }
-        return step.exceptionally(this::broke).thenApplyAsync(this::conclude, loop);
+        return step.exceptionally(this::broke).thenApplyAsync(result -> conclude(result, before), loop);
     }
 
     /** Reports a client that broke the protocol of logins. The reason must contain no text from the client. */
@@ -147,7 +150,7 @@ public final class SaslSession {
         return new SaslStep.Unavailable("an unexpected error");
     }
 
-    private SaslStep conclude(SaslStep step) {
+    private SaslStep conclude(SaslStep step, ScramUsers before) {
         if (step instanceof SaslStep.Challenge) {
             return step;
         }
@@ -155,8 +158,8 @@ public final class SaslSession {
         exchange = null;
         if (step instanceof Success success) {
             return user == null || user.equals(success.user())
-                    ? startSession(success, stored)
-                    : conclude(Failure.of(success.user(), "a re-authentication must keep the user"));
+                    ? startSession(success, stored, before.loginEpoch(success.user()))
+                    : conclude(Failure.of(success.user(), "a re-authentication must keep the user"), before);
         }
         if (step instanceof Failure failure) {
             events.failed(settings.name(), address, mechanism, failure);
@@ -166,7 +169,7 @@ public final class SaslSession {
         return step;
     }
 
-    private Success startSession(Success proof, boolean stored) {
+    private Success startSession(Success proof, boolean stored, int epoch) {
         long maxMs = settings.get(mechanism, SaslProperties.MAX_REAUTH_MS);
         user = proof.user();
         loggedInNanos = clock.nanoTime();
@@ -175,7 +178,7 @@ public final class SaslSession {
                 : Math.min(maxMs, proof.lifetimeMs());
         events.succeeded();
         if (stored && !closed) {
-            sessions.add(proof.user(), close);
+            sessions.add(proof.user(), epoch, close);
         }
         return new Success(proof.user(), proof.token(), lifetimeMs, proof.groups());
     }

@@ -3,33 +3,44 @@ package io.flotilla.broker.authn;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections that logged in as one of the cluster's stored users, so that deleting a user can close them. Thread-safe. */
+/**
+ * The connections that logged in as one of the cluster's stored users. Closes them when the user is deleted, or its login epoch rises.
+ * Thread-safe.
+ */
 final class UserSessions {
     private static final Logger LOG = LoggerFactory.getLogger(UserSessions.class);
 
     private final Supplier<Optional<ScramUsers>> users;
 
-    /** What closes each connection, by user. No set is empty. */
-    private final Map<String, Set<Runnable>> open = new ConcurrentHashMap<>();
+    /** By user, what closes each connection, with the epoch of its login. No inner map is empty. */
+    private final Map<String, Map<Runnable, Integer>> open = new ConcurrentHashMap<>();
 
     UserSessions(Supplier<Optional<ScramUsers>> users) {
         this.users = users;
     }
 
-    /** Runs {@code close} on any thread once the user is deleted, which may have happened since the login checked the password. */
-    void add(String user, Runnable close) {
+    /** Returns the users as this broker knows them now; none while it loads them. */
+    ScramUsers users() {
+        return users.get().orElse(ScramUsers.NONE);
+    }
+
+    /**
+     * Runs {@code close} on any thread once the login has ended, which may have happened since it checked the password.
+     *
+     * @param epoch the user's login epoch from before that check
+     */
+    void add(String user, int epoch, Runnable close) {
         open.compute(user, (same, known) -> {
-            Set<Runnable> all = known == null ? ConcurrentHashMap.newKeySet() : known;
-            all.add(close);
+            Map<Runnable, Integer> all = known == null ? new ConcurrentHashMap<>() : known;
+            all.put(close, epoch);
             return all;
         });
-        closeIfDeleted(user);
+        closeBelow(lowestEpoch(user), user, Map.of(close, epoch));
     }
 
     void remove(String user, Runnable close) {
@@ -39,20 +50,27 @@ final class UserSessions {
         });
     }
 
-    void closeDeleted() {
-        open.keySet().forEach(this::closeIfDeleted);
+    void closeEnded() {
+        open.forEach((user, connections) -> closeBelow(lowestEpoch(user), user, connections));
     }
 
-    private void closeIfDeleted(String user) {
+    private long lowestEpoch(String user) {
+        ScramUsers known = users();
         // Metadata that is still loading, or that never had a user, shows no deletion.
-        boolean deleted = users.get()
-                .filter(known ->
-                        known.isInitialized() && known.credentials(user).isEmpty())
-                .isPresent();
-        Set<Runnable> connections = deleted ? open.remove(user) : null;
-        if (connections != null) {
-            LOG.info("Closing {} connections of a deleted user", connections.size());
-            connections.forEach(Runnable::run);
+        return known.isInitialized() && known.credentials(user).isEmpty() ? Long.MAX_VALUE : known.loginEpoch(user);
+    }
+
+    private void closeBelow(long lowestEpoch, String user, Map<Runnable, Integer> connections) {
+        int closed = 0;
+        for (Map.Entry<Runnable, Integer> connection : connections.entrySet()) {
+            if (connection.getValue() < lowestEpoch) {
+                remove(user, connection.getKey());
+                connection.getKey().run();
+                closed++;
+            }
+        }
+        if (closed > 0) {
+            LOG.info("Closing {} connections of a deleted user or a replaced password", closed);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.AclFilter;
+import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateAclsRequest;
@@ -32,9 +33,12 @@ public final class AclChanges {
 
     private final MetadataState state;
     private final Growth growth;
+    private final @Nullable Administrators administrators;
     private final SortedSet<Acl> changed = new TreeSet<>();
 
-    AclChanges(MetadataState state, Growth growth) {
+    /** {@code administrators} is null if the sender stays one whatever the ACLs say. */
+    AclChanges(MetadataState state, Growth growth, @Nullable Administrators administrators) {
+        this.administrators = administrators;
         this.growth = growth;
         this.state = state;
     }
@@ -53,6 +57,7 @@ public final class AclChanges {
             }
         }
         try {
+            keepAnAdministrator(false);
             growth.admit(
                     MetadataSize.Kind.ACLS,
                     changed.stream()
@@ -132,7 +137,27 @@ public final class AclChanges {
                 results.add(invalid(e.getMessage()));
             }
         }
+        try {
+            keepAnAdministrator(true);
+        } catch (Refusal refusal) {
+            var refused = new DeleteAclsResponse.FilterResult(refusal.code(), refusal.getMessage(), List.of());
+            results.replaceAll(result -> result.errorCode() == ErrorCode.NONE.code() ? refused : result);
+            changed.clear();
+        }
         return new Outcome<>(records(true), new DeleteAclsResponse(0, results));
+    }
+
+    private void keepAnAdministrator(boolean removed) {
+        List<Acl> onCluster = changed.stream()
+                .filter(acl -> acl.pattern().type() == ResourceType.CLUSTER)
+                .toList();
+        if (administrators != null && !onCluster.isEmpty()) {
+            Acls next = state.acls;
+            for (Acl acl : onCluster) {
+                next = removed ? next.minus(acl) : next.plus(acl);
+            }
+            administrators.requireOne(next, state.scramUsers);
+        }
     }
 
     private static Outcome<DeleteAclsResponse> refuse(DeleteAclsRequest request, String message) {

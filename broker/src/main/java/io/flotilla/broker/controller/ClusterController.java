@@ -331,7 +331,11 @@ public final class ClusterController implements StateMachine {
 
     /** The commands that change ACLs, for one request. */
     public AclChanges acls(Permissions sender) {
-        return new AclChanges(state, growth(sender));
+        return new AclChanges(state, growth(sender), sender.isUnlimited() ? null : administrators());
+    }
+
+    private Administrators administrators() {
+        return new Administrators(config, state.acls, state.scramUsers);
     }
 
     public Outcome<AlterClientQuotasResponse> alterClientQuotas(AlterClientQuotasRequest request, Permissions sender) {
@@ -398,13 +402,13 @@ public final class ClusterController implements StateMachine {
     /** Changes SCRAM credentials; {@code newKey} is secret random bytes, for a cluster that gets its first user. */
     public Outcome<AlterUserScramCredentialsResponse> alterUsers(
             AlterUserScramCredentialsRequest request, byte[] newKey, Permissions sender) {
-        return new ScramChanges(state, newKey, growth(sender)).alter(request);
+        return new ScramChanges(state, newKey, growth(sender), administrators()).alter(request);
     }
 
     /** Like {@link #alterUsers}, but only in a cluster that has never had a user. */
     public Outcome<AlterUserScramCredentialsResponse> initializeUsers(
             AlterUserScramCredentialsRequest request, byte[] newKey) {
-        return new ScramChanges(state, newKey, Growth.UNLIMITED).initialize(request);
+        return new ScramChanges(state, newKey, Growth.UNLIMITED, administrators()).initialize(request);
     }
 
     private BrokerRegistration registration() {

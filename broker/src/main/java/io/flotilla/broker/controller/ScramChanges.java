@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.MetadataSize;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.security.ScramUsers;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;
@@ -41,10 +42,16 @@ final class ScramChanges {
     private final ScramUsers users;
     private final byte[] newKey;
     private final Growth growth;
+    private final Administrators administrators;
     private int userCount;
 
+    /** The users after the changes that this request has made so far. */
+    private ScramUsers changed;
+
     /** Takes secret random bytes, which become the cluster's key if it has none. */
-    ScramChanges(MetadataState state, byte[] newKey, Growth growth) {
+    ScramChanges(MetadataState state, byte[] newKey, Growth growth, Administrators administrators) {
+        this.administrators = administrators;
+        this.changed = state.scramUsers;
         this.growth = growth;
         this.state = state;
         this.users = state.scramUsers;
@@ -96,21 +103,33 @@ final class ScramChanges {
                 "A user name must have 1 to " + MAX_NAME_LENGTH + " characters");
         Set<ScramMechanism> seen = new HashSet<>();
         List<Message> records = new ArrayList<>();
+        ScramUsers next = changed;
         for (Deletion deletion : changes.deletions()) {
             ScramMechanism mechanism = mechanism(deletion.mechanism(), seen);
             require(
                     users.has(name, mechanism),
                     ErrorCode.RESOURCE_NOT_FOUND,
                     "The user has no " + mechanism.mechanismName() + " credential to delete");
-            records.add(new ClusterScramRemovalRecord(name, mechanism.type()));
+            var removal = new ClusterScramRemovalRecord(name, mechanism.type());
+            records.add(removal);
+            next = next.without(removal);
+        }
+        int epoch = users.loginEpoch(name);
+        if (changes.upsertions().stream().anyMatch(Upsertion::closeConnections)) {
+            Refusal.unlessFormat("Closing a user's connections", FormatGate.LOGIN_EPOCHS, state.features);
+            epoch++;
         }
         long addedBytes = 0;
         for (Upsertion upsertion : changes.upsertions()) {
             ScramMechanism mechanism = mechanism(upsertion.mechanism(), seen);
-            ClusterScramCredentialRecord credential = credential(upsertion, mechanism);
+            ClusterScramCredentialRecord credential = credential(upsertion, mechanism, epoch);
+            next = next.with(credential);
             records.add(credential);
             // A new password must never wait for capacity. Its salt may be longer, but has a limit.
             addedBytes += users.has(name, mechanism) ? 0 : MetadataSize.growth(state, credential);
+        }
+        if (!changes.deletions().isEmpty()) {
+            administrators.requireOne(state.acls, next);
         }
         growth.admit(MetadataSize.Kind.USERS, addedBytes);
         if (!users.byName().containsKey(name)) {
@@ -120,6 +139,7 @@ final class ScramChanges {
                     "A cluster can have " + MAX_USERS + " users; delete some first");
             userCount++;
         }
+        changed = next;
         return records;
     }
 
@@ -134,7 +154,8 @@ final class ScramChanges {
         return mechanism;
     }
 
-    private static ClusterScramCredentialRecord credential(Upsertion upsertion, ScramMechanism mechanism) {
+    private static ClusterScramCredentialRecord credential(
+            Upsertion upsertion, ScramMechanism mechanism, int loginEpoch) {
         require(
                 upsertion.iterations() >= ScramMechanism.MIN_ITERATIONS
                         && upsertion.iterations() <= ScramMechanism.MAX_ITERATIONS,
@@ -158,7 +179,8 @@ final class ScramChanges {
                 upsertion.iterations(),
                 upsertion.salt(),
                 imported ? upsertion.storedKey() : mechanism.hash(mechanism.clientKey(salted)),
-                imported ? upsertion.serverKey() : mechanism.serverKey(salted));
+                imported ? upsertion.serverKey() : mechanism.serverKey(salted),
+                loginEpoch);
     }
 
     private static void require(boolean holds, ErrorCode error, String otherwise) {

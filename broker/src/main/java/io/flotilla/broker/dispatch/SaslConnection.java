@@ -35,8 +35,8 @@ final class SaslConnection implements ConnectionHandler {
     /** A client asks once, and again if it must fall back to an older version. */
     private static final int MAX_API_VERSIONS = 4;
 
-    /** Lets a user that deletes itself get the response. */
-    private static final long DELETED_USER_DELAY_MS = 2_000;
+    /** Lets a user that deletes itself, or closes its own connections, get the response. */
+    private static final long ENDED_LOGIN_DELAY_MS = 2_000;
 
     /** What the next frame must be. */
     private enum Expecting {
@@ -72,18 +72,18 @@ final class SaslConnection implements ConnectionHandler {
         this.connection = connection;
         requests.opened(connection);
         requests.awaitLogin();
-        session = authenticator.newSession(requests.clientAddress(), this::userDeleted);
+        session = authenticator.newSession(requests.clientAddress(), this::loginEnded);
     }
 
     /** Only before the first login begins. */
     void setClientAddress(String relayed) {
         requests.setClientAddress(relayed);
-        session = authenticator.newSession(relayed, this::userDeleted);
+        session = authenticator.newSession(relayed, this::loginEnded);
     }
 
     /** Any thread. Does not wait for running requests: a fetch may wait for minutes, and then return new records. */
-    private void userDeleted() {
-        connection.loop().schedule(connection::close, DELETED_USER_DELAY_MS);
+    private void loginEnded() {
+        connection.loop().schedule(connection::close, ENDED_LOGIN_DELAY_MS);
     }
 
     @Override

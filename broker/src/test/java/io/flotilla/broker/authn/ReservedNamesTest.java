@@ -63,7 +63,7 @@ final class ReservedNamesTest {
     }
 
     private static ClusterScramCredentialRecord password(String name) {
-        return new ClusterScramCredentialRecord(name, (byte) 2, 4096, new byte[1], new byte[1], new byte[1]);
+        return new ClusterScramCredentialRecord(name, (byte) 2, 4096, new byte[1], new byte[1], new byte[1], 0);
     }
 
     private boolean admits(String name, String... lines) {

@@ -352,7 +352,7 @@ class MetadataBudgetTest {
 
     private String setPassword(String user, int saltBytes) {
         var upsertion = new AlterUserScramCredentialsRequest.Upsertion(
-                user, (byte) 1, 4096, new byte[saltBytes], new byte[0], new byte[32], new byte[32]);
+                user, (byte) 1, 4096, new byte[saltBytes], new byte[0], new byte[32], new byte[32], false);
         var request = new AlterUserScramCredentialsRequest(List.of(), List.of(upsertion));
         return controller
                 .run(machine -> machine.alterUsers(request, new byte[32], Permissions.ALL))

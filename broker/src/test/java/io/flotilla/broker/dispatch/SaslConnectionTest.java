@@ -246,13 +246,30 @@ final class SaslConnectionTest extends DispatcherFixture {
     void aNewPasswordAnotherMechanismAndMissingMetadataCloseNothing() {
         scram("alice", "pencil", "", "");
         var sha512 = new ClusterScramCredentialRecord(
-                "alice", ScramMechanism.SCRAM_SHA_512.type(), 4096, new byte[1], new byte[64], new byte[64]);
+                "alice", ScramMechanism.SCRAM_SHA_512.type(), 4096, new byte[1], new byte[64], new byte[64], 0);
 
         change(Optional.of(ScramChangesTest.usersWith("alice", "another")), 5_000);
         change(Optional.of(withoutSha256(ALICE.with(sha512))), 5_000);
         change(Optional.empty(), 5_000);
         change(Optional.of(ScramUsers.NONE), 5_000);
 
+        assertThat(sasl.isClosed()).isFalse();
+    }
+
+    @Test
+    void aHigherLoginEpochClosesOnlyTheEarlierLogins() {
+        TestConnection earlier = sasl;
+        scram("alice", "pencil", "", "");
+        ClusterScramCredentialRecord old = ALICE.credentialOrDecoy("alice", SCRAM_SHA_256);
+        ScramUsers raised = ALICE.with(new ClusterScramCredentialRecord(
+                "alice", old.mechanism(), old.iterations(), old.salt(), old.storedKey(), old.serverKey(), 1));
+
+        change(Optional.of(raised), 0);
+        sasl = open();
+        scram("alice", "pencil", "", "");
+        change(Optional.of(raised), 5_000);
+
+        assertThat(earlier.isClosed()).isTrue();
         assertThat(sasl.isClosed()).isFalse();
     }
 
@@ -277,7 +294,7 @@ final class SaslConnectionTest extends DispatcherFixture {
         byte[] salted = SCRAM_SHA_256.saltedPassword(password, salt, 4096);
         byte[] storedKey = SCRAM_SHA_256.hash(SCRAM_SHA_256.clientKey(salted));
         return ALICE.with(new ClusterScramCredentialRecord(
-                "alice", SCRAM_SHA_256.type(), 4096, salt, storedKey, SCRAM_SHA_256.serverKey(salted)));
+                "alice", SCRAM_SHA_256.type(), 4096, salt, storedKey, SCRAM_SHA_256.serverKey(salted), 0));
     }
 
     private void change(Optional<ScramUsers> next, long thenWaitMs) {

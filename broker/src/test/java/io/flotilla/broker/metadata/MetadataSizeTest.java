@@ -86,7 +86,7 @@ class MetadataSizeTest {
             case "rights" -> i -> List.of(acl(i / 4, 3 + i % 4));
             case "users" ->
                 i -> List.of(new ClusterScramCredentialRecord(
-                        "app-" + i, (byte) 2, 4096, new byte[24], new byte[64], new byte[64]));
+                        "app-" + i, (byte) 2, 4096, new byte[24], new byte[64], new byte[64], 0));
             default -> i -> List.of(new ClusterQuotaRecord("app-" + i, null, null, "producer_byte_rate", 1e6, false));
         };
     }

@@ -150,7 +150,7 @@ final class Deployment {
         admin.retry("acl create --user mirror --operation describe --cluster --topic __consumer_offsets");
         admin.retry("quota create --default-user producer_byte_rate=1048576 consumer_byte_rate=4194304");
         for (Login user : List.of(app, mirror)) {
-            admin.retry("user create --replace " + user.name(), user.password() + "\n");
+            admin.retry("user create --replace --connections keep " + user.name(), user.password() + "\n");
             for (int id : primary.running()) {
                 Cli cli = user.cli(sites().get(id - 1).address());
                 Await.untilAsserted(() -> cli.out("topic list"));

@@ -162,6 +162,23 @@ class ConsoleOperationsTest {
     }
 
     @Test
+    void aNewPasswordAsksAboutOpenConnectionsAndClosesThem() throws IOException {
+        change("/users", "name=carol&password=first");
+        change("/users", "name=carol&password=first&replace=1");
+        assertThat(loggedIn("user=carol&password=first").get("/topics").statusCode())
+                .isEqualTo(200);
+
+        assertThat(admin.submit("/users", "name=carol&password=second&replace=1")
+                        .body())
+                .contains("has open connections");
+        change("/users", "name=carol&password=second&replace=1&connections=keep");
+        assertThat(admin.get("/clients").body()).contains("user=carol");
+
+        change("/users", "name=carol&password=third&replace=1&connections=close");
+        Await.until("her connections close", () -> !admin.get("/clients").body().contains("user=carol"));
+    }
+
+    @Test
     void aUserWhoMayOnlyLookIsOfferedNoChange() throws IOException {
         change("/acls", "principal=alice&permission=allow&operation=DESCRIBE&type=CLUSTER&pattern=literal&host=*");
         change(

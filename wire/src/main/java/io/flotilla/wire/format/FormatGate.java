@@ -21,6 +21,8 @@ public enum FormatGate {
     LETTERS_FOLLOW_JOBS(10),
     /** Coordinators store where each group starts in a topic, and tell the leaders of a queue's partitions. */
     GROUP_STARTS(10),
+    /** Every broker keeps a credential's login epoch, and closes the connections of earlier ones. */
+    LOGIN_EPOCHS(10),
     /** Cuts have packed offsets and stay for the delete delay, and every undo list records what it has forgotten. */
     CUT_HISTORY(10),
     /** Sources take cuts for links, and every replica of a mirror holds its records until a cut releases them. */

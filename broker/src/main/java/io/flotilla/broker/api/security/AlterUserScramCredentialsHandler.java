@@ -10,6 +10,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Upsertion;
 import io.flotilla.wire.message.AlterUserScramCredentialsResponse;
 import io.flotilla.wire.message.AlterUserScramCredentialsResponse.Result;
 import io.flotilla.wire.sasl.ScramMechanism;
@@ -62,12 +63,19 @@ public final class AlterUserScramCredentialsHandler
         Map<String, Set<String>> actions = new LinkedHashMap<>();
         request.deletions().forEach(deletion -> add(actions, deletion.name(), "delete ", deletion.mechanism()));
         request.upsertions().forEach(upsertion -> add(actions, upsertion.name(), "set ", upsertion.mechanism()));
+        request.upsertions().stream()
+                .filter(Upsertion::closeConnections)
+                .forEach(upsertion -> add(actions, upsertion.name(), "close connections"));
         return actions;
     }
 
     private static void add(Map<String, Set<String>> actions, String user, String verb, byte type) {
         String mechanism =
                 ScramMechanism.ofType(type).map(ScramMechanism::mechanismName).orElse("an unknown mechanism");
-        actions.computeIfAbsent(user, first -> new LinkedHashSet<>()).add(verb + mechanism);
+        add(actions, user, verb + mechanism);
+    }
+
+    private static void add(Map<String, Set<String>> actions, String user, String action) {
+        actions.computeIfAbsent(user, first -> new LinkedHashSet<>()).add(action);
     }
 }

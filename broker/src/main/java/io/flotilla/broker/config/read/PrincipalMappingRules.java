@@ -61,6 +61,11 @@ public final class PrincipalMappingRules {
         return new PrincipalMappingRules(rules);
     }
 
+    /** Whether no rule changes a subject. */
+    public boolean keepsNames() {
+        return rules.stream().allMatch(UNCHANGED::equals);
+    }
+
     /** Returns the name that the first matching rule gives a subject in RFC 2253 form; nothing if no rule matches. */
     public Optional<String> apply(String subject) {
         return rules.stream()

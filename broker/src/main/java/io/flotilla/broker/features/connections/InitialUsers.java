@@ -133,8 +133,8 @@ final class InitialUsers {
                 int iterations = ScramMechanism.MIN_ITERATIONS;
                 byte[] salt = ScramMechanism.salt(random.secretBytes(mechanism.keyBytes()));
                 byte[] salted = mechanism.saltedPassword(password.reveal(), salt, iterations);
-                upsertions.add(
-                        new Upsertion(name, mechanism.type(), iterations, salt, salted, new byte[0], new byte[0]));
+                upsertions.add(new Upsertion(
+                        name, mechanism.type(), iterations, salt, salted, new byte[0], new byte[0], false));
             }
         });
         return new AlterUserScramCredentialsRequest(List.of(), upsertions);

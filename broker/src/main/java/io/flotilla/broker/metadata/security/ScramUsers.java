@@ -43,6 +43,14 @@ public record ScramUsers(
         return byName.getOrDefault(name, TreePMap.empty());
     }
 
+    /** Counts how often the user's connections were closed; 0 for an unknown user. Logins at a lower epoch have ended. */
+    public int loginEpoch(String name) {
+        return credentials(name).values().stream()
+                .mapToInt(ClusterScramCredentialRecord::loginEpoch)
+                .max()
+                .orElse(0);
+    }
+
     /**
      * Returns the credential, or else a decoy that no password matches. A decoy's salt looks real and is the same on all brokers and at all
      * times, so a client cannot tell which users exist.
@@ -52,7 +60,7 @@ public record ScramUsers(
         byte[] seed = mechanism.hmac(key == null ? new byte[KEY_BYTES] : key.key(), name.getBytes(UTF_8));
         byte[] noKey = new byte[mechanism.keyBytes()];
         ClusterScramCredentialRecord decoy = new ClusterScramCredentialRecord(
-                name, mechanism.type(), ScramMechanism.MIN_ITERATIONS, ScramMechanism.salt(seed), noKey, noKey);
+                name, mechanism.type(), ScramMechanism.MIN_ITERATIONS, ScramMechanism.salt(seed), noKey, noKey, 0);
         return credentials(name).getOrDefault(mechanism.type(), decoy);
     }
 

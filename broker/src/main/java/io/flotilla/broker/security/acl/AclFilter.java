@@ -27,7 +27,7 @@ public record AclFilter(
     }
 
     /** Returns the filter for all ACLs that affect a resource. */
-    static AclFilter covering(ResourceType type, String name) {
+    public static AclFilter covering(ResourceType type, String name) {
         return new AclFilter(type.code(), name, MATCH, null, null, ANY, ANY);
     }
 

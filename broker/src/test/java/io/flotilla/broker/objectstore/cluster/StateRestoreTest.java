@@ -95,7 +95,7 @@ final class StateRestoreTest {
 
     private static Message user(String name, int mechanism) {
         return new ClusterScramCredentialRecord(
-                name, (byte) mechanism, 4096, new byte[] {1}, new byte[] {2}, new byte[] {3});
+                name, (byte) mechanism, 4096, new byte[] {1}, new byte[] {2}, new byte[] {3}, 0);
     }
 
     private static Message setting(String name, String value) {

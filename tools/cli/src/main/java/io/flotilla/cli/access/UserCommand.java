@@ -10,6 +10,8 @@ import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Users;
+import io.flotilla.client.clients.ConnectedClients;
+import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.io.BufferedReader;
@@ -49,6 +51,11 @@ public final class UserCommand implements Runnable {
     enum Format {
         JAVA,
         LIBRDKAFKA
+    }
+
+    enum Connections {
+        CLOSE,
+        KEEP
     }
 
     public UserCommand(InputStream in) {
@@ -103,8 +110,19 @@ public final class UserCommand implements Runnable {
                                             + " For librdkafka, the certificate authorities go to FILE.ca.pem.")
                     Format format,
             @Option(names = "--replace", description = "Change the password if the user exists; overwrite --out.")
-                    boolean replace)
+                    boolean replace,
+            @Option(
+                            names = "--connections",
+                            paramLabel = "ACTION",
+                            description =
+                                    "What --replace does with the user's open connections: close them after a leak,"
+                                            + " or keep them during a rotation. Required while there are some.")
+                    @Nullable
+                    Connections connections)
             throws IOException {
+        if (connections != null && !replace) {
+            throw usage("--connections needs --replace.");
+        }
         if (out != null) {
             checkWritable(out, replace);
         }
@@ -124,10 +142,18 @@ public final class UserCommand implements Runnable {
             if (exists && !replace) {
                 throw new CommandException("user " + name + " exists; to change the password, add --replace");
             }
+            if (exists && connections == null) {
+                requireNoConnections(client, name);
+            }
             if (out != null) {
                 properties.putAll(cluster.registryProperties(client));
             }
-            users.setPassword(name, password);
+            if (exists && connections == Connections.CLOSE) {
+                users.setPasswordAndCloseConnections(name, password);
+                spec.commandLine().getErr().println("Brokers close the user's connections within a minute.");
+            } else {
+                users.setPassword(name, password);
+            }
             spec.commandLine().getOut().println((exists ? "Changed the password of user " : "Created user ") + name);
         }
         if (out != null) {
@@ -152,6 +178,15 @@ public final class UserCommand implements Runnable {
             spec.commandLine()
                     .getErr()
                     .println("Brokers close the user's connections within a minute. Its ACLs and quotas remain.");
+        }
+    }
+
+    private static void requireNoConnections(KafkaClient client, String name) {
+        if (client.retrying(() -> ClusterFormat.isFlotilla(client)) && new ConnectedClients(client).mayInclude(name)) {
+            throw new CommandException(
+                    "user " + name + " has open connections, which outlast a new password. Close them?"
+                            + " Add `--connections close` if the password has leaked, or `--connections keep` to rotate it."
+                            + " Nothing has changed.");
         }
     }
 

@@ -29,7 +29,14 @@ public record StoredCredential(
 
     Upsertion upsertion(String user) {
         return new Upsertion(
-                user, mechanism.type(), iterations, decode(salt), new byte[0], decode(storedKey), decode(serverKey));
+                user,
+                mechanism.type(),
+                iterations,
+                decode(salt),
+                new byte[0],
+                decode(storedKey),
+                decode(serverKey),
+                false);
     }
 
     private static byte[] decode(String text) {

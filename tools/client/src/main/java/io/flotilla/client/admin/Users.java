@@ -4,6 +4,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.ClusterFormat;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.acl.Right.Operation;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;
@@ -14,6 +15,7 @@ import io.flotilla.wire.message.DescribeUserScramCredentialsResponse;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -55,20 +57,27 @@ public final class Users {
     /** Creates or replaces a user's credentials for all mechanisms. The password itself is not sent. */
     public void setPassword(String name, String password) {
         for (ScramMechanism mechanism : ScramMechanism.values()) {
-            int iterations = ScramMechanism.MIN_ITERATIONS;
-            byte[] random = new byte[mechanism.keyBytes()];
-            RANDOM.nextBytes(random);
-            byte[] salt = ScramMechanism.salt(random);
-            Upsertion upsertion = new Upsertion(
-                    name,
-                    mechanism.type(),
-                    iterations,
-                    salt,
-                    mechanism.saltedPassword(password, salt, iterations),
-                    new byte[0],
-                    new byte[0]);
-            alter(new AlterUserScramCredentialsRequest(List.of(), List.of(upsertion)), "creating user " + name);
+            List<Upsertion> upsertions = List.of(upsertion(name, password, mechanism, false));
+            alter(new AlterUserScramCredentialsRequest(List.of(), upsertions), "creating user " + name);
         }
+    }
+
+    /** Like {@link #setPassword}, and in the same step has all brokers close the user's connections. Only for Flotilla. */
+    public void setPasswordAndCloseConnections(String name, String password) {
+        client.retry(() -> ClusterFormat.require(client, "closing connections", FormatGate.LOGIN_EPOCHS.since()));
+        List<Upsertion> upsertions = Arrays.stream(ScramMechanism.values())
+                .map(mechanism -> upsertion(name, password, mechanism, true))
+                .toList();
+        alter(new AlterUserScramCredentialsRequest(List.of(), upsertions), "changing the password of " + name);
+    }
+
+    private static Upsertion upsertion(String name, String password, ScramMechanism mechanism, boolean closes) {
+        int iterations = ScramMechanism.MIN_ITERATIONS;
+        byte[] random = new byte[mechanism.keyBytes()];
+        RANDOM.nextBytes(random);
+        byte[] salt = ScramMechanism.salt(random);
+        byte[] salted = mechanism.saltedPassword(password, salt, iterations);
+        return new Upsertion(name, mechanism.type(), iterations, salt, salted, new byte[0], new byte[0], closes);
     }
 
     /** Gives each user exactly these credentials. Each user changes atomically, and a failed call can be repeated. Only for Flotilla. */
@@ -100,19 +109,30 @@ public final class Users {
 
     /** Deletes all credentials of a user, and returns whether there were any. */
     public boolean delete(String name) {
+        List<Deletion> all = Arrays.stream(ScramMechanism.values())
+                .map(mechanism -> new Deletion(name, mechanism.type()))
+                .toList();
+        // Flotilla takes them together, so that a refusal leaves the user whole.
+        if (client.retrying(() -> ClusterFormat.isFlotilla(client)) && delete(name, all)) {
+            return true;
+        }
         boolean found = false;
-        for (ScramMechanism mechanism : ScramMechanism.values()) {
-            List<Deletion> deletions = List.of(new Deletion(name, mechanism.type()));
-            try {
-                alter(new AlterUserScramCredentialsRequest(deletions, List.of()), "deleting user " + name);
-                found = true;
-            } catch (ClientException e) {
-                if (e.error() != ErrorCode.RESOURCE_NOT_FOUND) {
-                    throw e;
-                }
-            }
+        for (Deletion deletion : all) {
+            found |= delete(name, List.of(deletion));
         }
         return found;
+    }
+
+    private boolean delete(String name, List<Deletion> deletions) {
+        try {
+            alter(new AlterUserScramCredentialsRequest(deletions, List.of()), "deleting user " + name);
+            return true;
+        } catch (ClientException e) {
+            if (e.error() != ErrorCode.RESOURCE_NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private void alter(AlterUserScramCredentialsRequest request, String doing) {

@@ -58,6 +58,13 @@ public final class ConnectedClients {
         return found.with(merged.values().stream().sorted(BY_NAMES).toList());
     }
 
+    /** Whether a user may have an open connection, which includes this client's own. */
+    public boolean mayInclude(String user) {
+        Found<Client> found = list(user);
+        return found.truncated()
+                || found.items().stream().anyMatch(each -> each.names().user().equals(user));
+    }
+
     /** Returns the connections of one client, with one item for each broker and software version. */
     public Found<Client> perBroker(String user, String clientId, String address) {
         return describe(new DescribeClientsRequest(

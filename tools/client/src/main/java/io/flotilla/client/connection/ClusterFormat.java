@@ -25,15 +25,21 @@ public final class ClusterFormat {
 
     /** Throws unless the cluster is Flotilla, at a format that this release's commands support. Older brokers may ignore parts of a request. */
     public static void require(KafkaClient client) {
+        require(client, "this command", FormatGate.FLOOR);
+    }
+
+    /** Throws unless the cluster is Flotilla at this format version or a newer one. {@code what} begins the message. */
+    public static void require(KafkaClient client, String what, int needed) {
         int format = client.call(REQUEST).finalizedFeatures().stream()
                 .filter(feature -> feature.name().equals(FEATURE))
                 .mapToInt(ApiVersionsResponse.FinalizedFeature::maxVersionLevel)
                 .findFirst()
                 .orElse(0);
-        if (format < FormatGate.FLOOR) {
-            throw ClientException.fatal("this command needs a Flotilla cluster at format version %d or newer, but %s"
+        if (format < needed) {
+            throw ClientException.fatal("%s needs a Flotilla cluster at format version %d or newer, but %s"
                     .formatted(
-                            FormatGate.FLOOR,
+                            what,
+                            needed,
                             format == 0
                                     ? "this cluster reports none"
                                     : "this one is at " + format + "; see docs/operate/upgrades.md"));

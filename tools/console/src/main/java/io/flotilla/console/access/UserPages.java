@@ -3,6 +3,7 @@ package io.flotilla.console.access;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Users;
+import io.flotilla.client.clients.ConnectedClients;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Refusal;
@@ -49,6 +50,15 @@ public final class UserPages {
         boolean exists = users.list().containsKey(name);
         if (exists && visit.text("replace").isEmpty()) {
             throw Refusal.badInput("User " + name + " exists. To change the password, tick the checkbox.");
+        }
+        String connections = visit.text("connections");
+        if (exists && connections.equals("close")) {
+            users.setPasswordAndCloseConnections(name, password);
+            return visit.done("/users", "Changed the password of " + name + ". Its connections close within a minute.");
+        }
+        if (exists && !connections.equals("keep") && new ConnectedClients(visit.client()).mayInclude(name)) {
+            throw Refusal.badInput("User " + name
+                    + " has open connections, which outlast a new password. Choose whether to close or keep them.");
         }
         users.setPassword(name, password);
         return visit.done("/users", (exists ? "Changed the password of " : "Created user ") + name + ".");

@@ -36,7 +36,7 @@ public final class SavedStateFuzzer {
         byte[] key = new byte[32];
         List<SavedCluster.Entry> records = Stream.<Message>of(
                         new ClusterScramKeyRecord(key),
-                        new ClusterScramCredentialRecord("ann", (byte) 1, 4096, key, key, key),
+                        new ClusterScramCredentialRecord("ann", (byte) 1, 4096, key, key, key, 0),
                         new ClusterAclRecord(false, (byte) 2, "t", (byte) 3, "Group:g", "*", (byte) 3, (byte) 3, null),
                         new ClusterQuotaRecord("ann", null, null, "producer_byte_rate", 1, false),
                         new ClusterConfigRecord(ConfigResource.BROKER, "", "log.retention.ms", "1"),
