@@ -298,7 +298,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A failover would split transactions, because the link reaches no cut
+          summary: A link reaches no new cut, so a failover gives up ever more transactions
           description: "flotilla mirror status names the partition or topic that it waits for."
 
       - alert: FlotillaRegistryFilling

@@ -164,9 +164,34 @@ class FailoverAtCutTest extends MirrorScenario {
     @Test
     void aLaterCutFollowsTheTrim() {
         copyBeyondACut();
-        trimSource(3);
         awaitVisible(5);
+        trimSource(3);
         cluster.runUntil(() -> replica(leader(STANDBY)).logStartOffset() == 3);
+    }
+
+    @Test
+    void cutsGoOnIfTheStandbysRetentionIsAheadOfTheSources() {
+        copyBeyondACut();
+        Replica standby = replica(leader(STANDBY));
+        standby.loop().execute(() -> standby.log().retention().advanceLogStart(1));
+        write(transactional(7, 2, "third"), marker(7, true));
+        awaitVisible(7);
+    }
+
+    @Test
+    void anOlderTopicThatIsNewToTheLinkMayLackItsPartsOfTransactions() {
+        create(OLD, "older");
+        copyBeyondACut();
+        alter(
+                1,
+                AlterMirrorRequest.builder()
+                        .link("old")
+                        .action(UPDATE)
+                        .topics("t|older")
+                        .build());
+        cluster.runUntil(() -> mirror("older") != null);
+        cluster.broker(OLD).kill();
+        assertThat(failOver(false).errorMessage()).contains("no cut for older");
     }
 
     @Test
@@ -185,6 +210,7 @@ class FailoverAtCutTest extends MirrorScenario {
         }
         runSeconds(14 * 60);
         assertThat(mirror("t").hasReachedCut()).isTrue();
+        assertThat(hazards()).contains("no_cut");
         assertThat(replica(leader(STANDBY)).highWatermark()).isEqualTo(3);
 
         runSeconds(6 * 60);

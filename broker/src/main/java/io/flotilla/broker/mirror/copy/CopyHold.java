@@ -146,8 +146,6 @@ final class CopyHold {
         List<Long> ends = Objects.requireNonNull(replica.mirror().topic()).adoptedAt();
         int partition = replica.id().partition();
         boolean continuesOwnLog = partition < ends.size() && ends.get(partition) == progress.resumeOffset();
-        return continuesOwnLog
-                ? Math.min(progress.resumeOffset(), replica.offsets().logStartOffset())
-                : progress.resumeOffset();
+        return continuesOwnLog ? 0 : progress.resumeOffset();
     }
 }

@@ -37,9 +37,7 @@ public final class MirrorSeries implements SeriesSource {
             "1 if the source falls behind during a trial, or the way back is blocked",
             "link");
     private static final Family CUT_MISSING = Family.gauge(
-            "flotilla_mirror_cut_missing",
-            "1 if a failover would split transactions, because the link reaches no cut",
-            "link");
+            "flotilla_mirror_cut_missing", "1 if a link with transactions has reached no new cut for a minute", "link");
 
     private final Copiers copiers;
     private final LinkReports reports;

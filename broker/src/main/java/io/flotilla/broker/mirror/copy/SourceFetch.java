@@ -157,7 +157,10 @@ final class SourceFetch {
             if (error == ErrorCode.OFFSET_OUT_OF_RANGE.code()
                     || (body != null && body.divergingEpoch().endOffset() >= 0)) {
                 partition.setNeedsProbe(true);
-                partition.backOff();
+                // After a trim the copy skips at once, or the next trim would overtake it again.
+                if (body == null || body.logStartOffset() <= partition.copy().position()) {
+                    partition.backOff();
+                }
             } else if (body == null || error != ErrorCode.NONE.code()) {
                 partition.fail(Trouble.ofCode(error, partition.topicName()));
                 link.refreshSoon();

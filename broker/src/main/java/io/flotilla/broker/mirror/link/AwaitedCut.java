@@ -113,8 +113,7 @@ final class AwaitedCut {
             return new Obstacle(name + " has no leader", false);
         } else if (copy.state() == MirrorPartitions.STOPPED) {
             return new Obstacle(name + " has stopped (" + copy.cause() + ")", true);
-        } else if (copy.resumeOffset() > mark.startOffset()
-                || (copy.heldOffset() >= 0 && copy.logStartOffset() > mark.startOffset())) {
+        } else if (copy.resumeOffset() > mark.startOffset()) {
             return new Obstacle("the source deletes records of " + name + " before they are copied", true);
         } else if (Math.max(copy.minCutOffset(), releasedOffset) > mark.stableOffset()) {
             return new Obstacle(

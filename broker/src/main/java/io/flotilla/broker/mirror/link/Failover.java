@@ -82,12 +82,15 @@ record Failover(
     /** Why the failover needs the operator's choice, if it does. */
     private Optional<String> refusal(List<MirrorTopic> mirrors, MirrorPartitions local) {
         List<String> names = mirrors.stream()
-                .filter(mirror -> !mirror.hasReachedCut()
-                        && local.partitionsOf(mirror).anyMatch(DescribeMirrorsResponse.Partition::transactional))
+                .filter(mirror -> !mirror.hasReachedCut())
                 .map(mirror -> services.image().topic(mirror.topicId()).name())
                 .sorted()
                 .toList();
-        return names.isEmpty() || request.newestRecords()
+        // A mirror without a cut may lack its parts of the others' transactions, and so have none yet.
+        boolean hasTransactions = mirrors.stream()
+                .flatMap(local::partitionsOf)
+                .anyMatch(DescribeMirrorsResponse.Partition::transactional);
+        return names.isEmpty() || !hasTransactions || request.newestRecords()
                 ? Optional.empty()
                 : Optional.of(
                         "The failover could split transactions, because the link has no cut for "

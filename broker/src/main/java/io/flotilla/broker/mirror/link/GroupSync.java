@@ -227,7 +227,7 @@ final class GroupSync {
         StartRuns limited = runs.moved(mirror.partitions(), (number, offset) -> {
             DescribeMirrorsResponse.Partition partition = local.partition(mirror.topicId(), number);
             if (partition != null && partition.state() != MirrorPartitions.STOPPED) {
-                return Math.max(0, Math.min(offset, partition.copiedOffset()));
+                return Math.max(0, Math.min(offset, end(mirror, partition)));
             }
             if (offset > 0) {
                 incomplete.putIfAbsent(mirror.topicId(), "partition " + number + " does not copy");
@@ -235,6 +235,12 @@ final class GroupSync {
             return 0;
         });
         return new CopyGroupOffsetsRequest.Start(mirror.topicId(), limited.packed());
+    }
+
+    /** Where the partition ends for its clients. A promotion releases what it holds. */
+    private long end(MirrorTopic mirror, DescribeMirrorsResponse.Partition partition) {
+        boolean opens = drained.contains(round.image().topic(mirror.topicId()).name());
+        return partition.heldOffset() < 0 || opens ? partition.copiedOffset() : partition.heldOffset();
     }
 
     private Optional<CopyGroupOffsetsRequest.Position> inPromoted(SourceGroups.Commit commit) {
@@ -312,7 +318,7 @@ final class GroupSync {
         }
         SavedOffsets.Offset saved = rewinds.get(new Place(group, mirror.topicId(), commit.partition()));
         SafeOffset copied = new SafeOffset(commit.offset(), commit.metadata())
-                .movedTo(Math.min(commit.offset(), partition.copiedOffset()));
+                .movedTo(Math.min(commit.offset(), end(mirror, partition)));
         return Optional.of(new CopyGroupOffsetsRequest.Offset(
                 mirror.topicId(),
                 commit.partition(),

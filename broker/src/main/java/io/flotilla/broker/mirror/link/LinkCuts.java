@@ -51,6 +51,8 @@ final class LinkCuts {
     /** About 700,000 offsets. Snapshots of the metadata include them. */
     private static final int MAX_CUT_BYTES = 4 << 20;
 
+    private static final long OVERDUE_MS = 60_000;
+
     private final LinkServices services;
     private final SourceCluster source;
     private final long intervalMs;
@@ -128,24 +130,24 @@ final class LinkCuts {
 
     private CompletableFuture<Void> advance(Poll poll) {
         List<Partition> partitions = poll.partitions();
-        boolean isHolding =
-                partitions.stream().anyMatch(copy -> copy.heldOffset() >= 0 && copy.heldOffset() < copy.copiedOffset());
+        boolean isHolding = partitions.stream().anyMatch(copy -> copy.heldOffset() >= 0);
         boolean isNeeded = isHolding || !poll.mirrors().stream().allMatch(MirrorTopic::hasReachedCut);
         countWait(partitions, isNeeded);
         hazards = isOverdue && partitions.stream().anyMatch(Partition::transactional)
                 ? List.of(new Hazard(
                         LinkReports.NO_CUT,
                         "*",
-                        "a failover would split transactions, because the link reaches no cut: " + obstacle,
+                        "the link reaches no new cut, so a failover gives up ever more, or could split transactions: "
+                                + obstacle,
                         List.of()))
                 : List.of();
-        boolean hasBegunToHold = !wasHolding && partitions.stream().anyMatch(copy -> copy.heldOffset() >= 0);
+        boolean hasBegunToHold = isHolding && !wasHolding;
         if (waitedMs >= services.rules().cutPatienceMs()) {
             return giveUp(poll);
         } else if (pending != null) {
             return storeIfReached(poll, pending);
         } else if (isNeeded && (hasBegunToHold || elapsedMs() >= nextRequestMs)) {
-            wasHolding = partitions.stream().anyMatch(copy -> copy.heldOffset() >= 0);
+            wasHolding = isHolding;
             return request(poll);
         }
         return Futures.done();
@@ -154,7 +156,7 @@ final class LinkCuts {
     private void countWait(List<Partition> partitions, boolean isNeeded) {
         boolean copies = partitions.stream().anyMatch(copy -> copy.state() == MirrorPartitions.COPYING);
         waitedMs = isNeeded ? waitedMs + (copies ? pollMs : 0) : 0;
-        isOverdue &= isNeeded;
+        isOverdue = isNeeded && (isOverdue || waitedMs >= OVERDUE_MS);
     }
 
     /** Lets the next cut release records before it is reached. Otherwise one stopped mirror would fill the disks of all. */

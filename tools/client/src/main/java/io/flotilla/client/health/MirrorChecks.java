@@ -60,7 +60,7 @@ final class MirrorChecks {
                                 "the source refuses to close topics that failed over"),
                         hazards(link, "split_group", Kind.MIRROR_GROUP_SPLIT, "groups have worked on both clusters"),
                         hazards(link, "waiting_topic", Kind.MIRROR_INCOMPLETE, "topics have no mirror"),
-                        hazards(link, "no_cut", Kind.MIRROR_CUT_MISSING, "a failover would split transactions"),
+                        hazards(link, "no_cut", Kind.MIRROR_CUT_MISSING, "it reaches no new cut"),
                         hazards(link, "missing_denial", Kind.MIRROR_INCOMPLETE, "denials are not copied"),
                         PartitionChecks.about(
                                 Kind.MIRROR_STOPPED, name + " has stopped copying", in(link, MirrorState.STOPPED)),

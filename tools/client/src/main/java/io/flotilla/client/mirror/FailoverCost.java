@@ -89,9 +89,10 @@ public record FailoverCost(List<MirrorTopic> mirrors, List<GroupCost> groups, Li
         return mirrors.stream().mapToInt(MirrorTopic::openTransactions).sum();
     }
 
-    /** Whether the brokers refuse it unless it takes the newest records, because a mirror has transactions and no cut. */
+    /** Whether the brokers refuse it unless it takes the newest records, because one mirror has transactions, and one has no cut. */
     public boolean needsNewestRecords() {
-        return mirrors.stream().anyMatch(topic -> topic.isTransactional() && topic.cutMs() == null);
+        return mirrors.stream().anyMatch(MirrorTopic::isTransactional)
+                && mirrors.stream().anyMatch(topic -> topic.cutMs() == null);
     }
 
     /** Returns the time of the cut at which it ends, in milliseconds since 1970; null if it cannot, or no mirror needs a cut. */
