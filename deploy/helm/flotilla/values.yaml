@@ -78,6 +78,8 @@ auth:
 internal:
   # PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. Empty: TLS if tls has a Secret, and SASL if auth has one.
   protocol: ""
+  # Whether every pod of every namespace may connect without a login. An installation needs this, auth or networkPolicy.
+  allowInsecure: false
 
 # Access from outside Kubernetes, through one Service for each broker and one to bootstrap.
 external:
@@ -113,6 +115,7 @@ external:
   allowInsecure: false
 
 # Limits who may connect to the brokers. Each list holds NetworkPolicy peers, such as {podSelector: {matchLabels: {app: shop}}}.
+# The peer {podSelector: {}} is every pod of the release's namespace.
 networkPolicy:
   enabled: false
   # An empty list admits only the brokers themselves. `internal` includes the schema registry.

@@ -91,9 +91,22 @@
 {{- end }}
 {{- end }}
 
-{{/* `helm template` sees no cluster, and so skips these. */}}
+{{/*
+Takes the chart's context as `root`, and the `running` StatefulSet. Only a release that is open already may stay so without saying it.
+Argo CD renders an upgrade as an installation, so a default that closes the port would cut its clients off; a refusal changes nothing.
+*/}}
+{{- define "flotilla.checkAccess" -}}
+{{- $annotations := dig "metadata" "annotations" dict .running }}
+{{- $wasClosed := or (get $annotations "flotilla.io/network-policy") (get $annotations "flotilla.io/protocol" | hasPrefix "SASL") }}
+{{- if and (include "flotilla.isOpenByDefault" .root) (or (not .running) $wasClosed) }}
+  {{- fail "Every pod of every namespace could read and delete all topics. Choose who may connect: for logins, set auth.secretName; for this namespace only, set networkPolicy: {enabled: true, internal: [{podSelector: {}}]}; or, for every pod, set internal.allowInsecure=true, which also keeps a running cluster as it is." }}
+{{- end }}
+{{- end }}
+
+{{/* `helm template` sees no cluster, and so finds no running release to compare with. */}}
 {{- define "flotilla.checkUpgrade" -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "flotilla.name" .) }}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "flotilla.name" .) }}
+{{- with $running }}
   {{- $voters := dig "metadata" "annotations" "flotilla.io/voters" "" . }}
   {{- if and $voters (ne $voters (include "flotilla.voters" $)) }}
     {{- fail (printf "The cluster was founded with the voters %s. Set metadataVoters and clusterDomain back to match; the cluster moves votes by itself when brokers leave." $voters) }}
@@ -112,6 +125,7 @@
     {{- include "flotilla.checkPods" (dict "root" $ "count" (min $.Values.replicas .spec.replicas | int)) }}
   {{- end }}
 {{- end }}
+{{- include "flotilla.checkAccess" (dict "root" . "running" $running) }}
 {{- end }}
 
 {{/*

@@ -35,6 +35,15 @@ Without it, the pods' commands could not log in, and the console would depend on
 {{ if .Values.external.enabled }}{{ .Values.external.tlsSecretName | default "" }}{{ end }}
 {{- end }}
 
+{{/* Not empty if every pod may use port 9092 without a login, and no value says that this is meant. */}}
+{{- define "flotilla.isOpenByDefault" -}}
+{{- $protocol := include "flotilla.internalProtocol" . }}
+{{- $clientAuth := get .Values.properties "listener.name.internal.ssl.client.auth" | default (get .Values.properties "ssl.client.auth") | toString }}
+{{- $login := or (hasPrefix "SASL" $protocol) (and (eq $protocol "SSL") (eq $clientAuth "required")) }}
+{{- $anonymousIsChosen := and .Values.auth.secretName .Values.auth.anonymous }}
+{{- if not (or $login $anonymousIsChosen (.Values.networkPolicy).enabled (.Values.internal).allowInsecure) }}true{{ end }}
+{{- end }}
+
 {{- define "flotilla.checkListeners" -}}
 {{- include "flotilla.checkSecurity" (dict "root" . "name" "internal") }}
 {{- if .Values.external.enabled }}

@@ -10,6 +10,9 @@ metadata:
   annotations:
     flotilla.io/voters: {{ include "flotilla.voters" . | quote }}
     flotilla.io/protocol: {{ include "flotilla.brokerProtocols" . }}
+    {{- if (.Values.networkPolicy).enabled }}
+    flotilla.io/network-policy: "true"
+    {{- end }}
     flotilla.io/zone-skew: {{ include "flotilla.zoneSkew" . | quote }}
     flotilla.io/rollout: {{ include "flotilla.rollout" . | quote }}
 spec:

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * The chart as the release {@code flotilla} in the namespace {@code streams}. It runs {@code helm} from {@code FLOTILLA_HELM} or the PATH.
- * Values are YAML.
+ * Values are YAML, and say that the cluster is open unless a test overrides that.
  */
 record Chart(Path directory, String kubernetesVersion) {
     static final String NAMESPACE = "streams";
@@ -42,6 +42,12 @@ record Chart(Path directory, String kubernetesVersion) {
                 Command.of("bash", "-c", script, directory.toString()).works(),
                 "this test needs the repository's history");
         return directory;
+    }
+
+    /** Whether the chart has {@code internal.allowInsecure}, which the schemas of older ones refuse. */
+    static boolean asksWhoMayConnect(Path chart) {
+        return Command.of("grep", "-rq", "flotilla.checkAccess", chart.toString())
+                .works();
     }
 
     Chart onKubernetes(String version) {
@@ -80,8 +86,8 @@ record Chart(Path directory, String kubernetesVersion) {
     }
 
     private Command.Result helm(String command, String values) {
-        String script = "KUBECONFIG=/dev/null \"$0\" %s \"$@\" -f <(echo 'image: {repository: flotilla}') -f -"
-                .formatted(command);
+        String script = "KUBECONFIG=/dev/null \"$0\" %s \"$@\" -f <(echo '{image: {repository: flotilla}, %s}') -f -"
+                .formatted(command, asksWhoMayConnect(directory) ? "internal: {allowInsecure: true}" : "");
         List<String> words = List.of(
                 "bash",
                 "-c",

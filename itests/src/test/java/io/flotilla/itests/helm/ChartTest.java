@@ -41,6 +41,8 @@ class ChartTest {
             extraVolumeMounts: [{name: extra, mountPath: /extra}]
             """;
 
+    private static final String UNDECIDED = "internal: {allowInsecure: false}\n";
+
     private final Chart chart = Chart.load();
 
     @Test
@@ -263,6 +265,39 @@ class ChartTest {
         assertThat(upgrade.refusal(tls)).contains("The brokers speak PLAINTEXT");
         upgrade.render("decommissioned: [3, 4]");
         upgrade.render(tls + "updateStrategy: {type: OnDelete}");
+    }
+
+    @Test
+    void anInstallationMustSayWhoMayConnect() throws IOException {
+        String secrets = UNDECIDED + "interBroker: {secretName: brokers}\n";
+        String tls = secrets + "tls: {secretName: tls}\n";
+
+        assertThat(chart.refusal(UNDECIDED)).contains("Choose who may connect");
+        assertThat(chart.refusal(tls)).contains("Choose who may connect");
+        assertThat(chart.refusal("""
+                        internal: {allowInsecure: false, protocol: PLAINTEXT}
+                        interBroker: {secretName: brokers}
+                        auth: {secretName: users, acls: false}
+                        """)).contains("Choose who may connect");
+        chart.render(secrets + "auth: {secretName: users}");
+        chart.render(tls + "properties: {ssl.client.auth: required}");
+        assertThat(chart.render(UNDECIDED + "networkPolicy: {enabled: true, internal: [{podSelector: {}}]}")
+                        .get("NetworkPolicy", "flotilla")
+                        .at("/spec/ingress/1/from"))
+                .hasToString("[{\"podSelector\":{}}]");
+    }
+
+    @Test
+    void anUpgradeNeitherCutsClientsOffNorOpensARelease() throws IOException {
+        Manifest released = new Chart(Chart.previous(), chart.kubernetesVersion()).render("");
+        String unguarded = UNDECIDED + "updateGuard: false";
+        Manifest upgraded = chart.upgrading(released).render(unguarded);
+
+        assertThat(upgraded.all("NetworkPolicy")).isEmpty();
+        assertThat(chart.upgrading(upgraded).render(unguarded).all("NetworkPolicy"))
+                .isEmpty();
+        Manifest closed = chart.render(UNDECIDED + "networkPolicy: {enabled: true}");
+        assertThat(chart.upgrading(closed).refusal(unguarded)).contains("Choose who may connect");
     }
 
     private static JsonNode template(Manifest manifest) {

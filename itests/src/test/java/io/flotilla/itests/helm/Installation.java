@@ -77,7 +77,11 @@ record Installation(Kubernetes cluster, String namespace) {
     Command.Result helm(String verb, Path chart, String values) {
         return cluster.helm(
                 "%s flotilla %s -n %s --set image.repository=made-up,persistence.storageClass=%3$s,nodeSelector.test=%3$s,%s"
-                        .formatted(verb, chart.toAbsolutePath(), namespace, values),
+                        .formatted(
+                                verb,
+                                chart.toAbsolutePath(),
+                                namespace,
+                                (Chart.asksWhoMayConnect(chart) ? "internal.allowInsecure=true," : "") + values),
                 "");
     }
 
