@@ -25,6 +25,10 @@ class LinkRightsTest {
             "allow.everyone.if.no.acl.found", "true",
             "offsets.topic.num.partitions", "1");
 
+    /** Takes the cluster's rights from the link, and leaves the cluster an administrator. */
+    private static final String ADMINISTRATOR_ELSEWHERE =
+            "acl create --user ANONYMOUS --host 127.0.0.2 --cluster --operation all";
+
     @TempDir
     Path dir;
 
@@ -58,7 +62,7 @@ class LinkRightsTest {
         must(source, "topic create payments -p 1");
         must(source, "group seek billing --create consumer --to-end --topic orders");
         must(source, "acl create --user billing --group * --operation read");
-        must(source, "acl create --user admin --cluster --operation all");
+        must(source, ADMINISTRATOR_ELSEWHERE);
         must(standby, "mirror create old --topics orders|payments");
         await("mirror status old", "cannot tell which groups");
 
@@ -71,7 +75,7 @@ class LinkRightsTest {
 
     @Test
     void aLinkThatMayListAllGroupsAndFindsNoneNeedsNoConsent() {
-        must(source, "acl create --user ANONYMOUS --cluster --operation describe");
+        must(source, "acl create --user ANONYMOUS --cluster --operation describe,alter");
         must(standby, "mirror create old --topics orders");
         await("mirror status old", "caught up");
 
@@ -109,7 +113,7 @@ class LinkRightsTest {
     @Test
     void aLinkThatMayNotListAclsNeedsNoConsent() {
         must(source, "acl create --user ANONYMOUS --topic orders --operation read,describe_configs");
-        must(source, "acl create --user admin --cluster --operation all");
+        must(source, ADMINISTRATOR_ELSEWHERE);
 
         must(standby, "mirror create old --topics orders");
     }
