@@ -176,7 +176,13 @@ final class RandomChanges {
             case 1 -> new ClusterScramRemovalRecord(name, mechanism);
             default ->
                 new ClusterScramCredentialRecord(
-                        name, mechanism, 4096 + random.nextInt(9), someBytes(), someBytes(), someBytes(), random.nextInt(3));
+                        name,
+                        mechanism,
+                        4096 + random.nextInt(9),
+                        someBytes(),
+                        someBytes(),
+                        someBytes(),
+                        random.nextInt(3));
         };
     }
 
